@@ -272,6 +272,9 @@ class EtcdClusterTest {
         TestCluster.await("the learner", () -> members(cluster.node(0)).size() == 4);
         long id = members(cluster.node(0)).get(3).getID();
         TestCluster.await("the promotion", () -> promoted(etcd, id));
+        // A majority promotes it: neither the member that was asked nor the new one need have heard yet.
+        TestCluster.await("four voters", () -> members(cluster.node(0)).stream().noneMatch(Member::getIsLearner));
+        TestCluster.await("the new member is ready", joining::ready);
 
         assertThat(added.getMember().getIsLearner()).isTrue();
         Refusal.expect(
