@@ -10,6 +10,7 @@ import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.ConfigVersionRecord;
+import dev.store.server.testing.HeapUse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.stream.Collectors;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Policies have a share of the heap by an estimate, which must be near what they take. */
 class PolicyMemoryTest {
-    private static final int POLICIES = 1_000;
+    private static final int POLICIES = 1_500;
 
     private final PolicyView view = new PolicyView(new PolicyRule((group, name, type, content) -> {
         try {
@@ -69,23 +70,17 @@ class PolicyMemoryTest {
         view.loaded(1);
     }
 
-    private static long used() {
-        for (int i = 0; i < 3; i++) {
-            System.gc();
-        }
-        return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
-    }
-
     @ParameterizedTest
     @ValueSource(ints = {2, 10})
     void theEstimateIsNearWhatPoliciesTake(int routes) {
         load(routes);
-        long with = used();
+
         long estimate = view.memory().heldBytes();
         assertThat(view.count()).isEqualTo(POLICIES);
-        view.loading();
-        view.loaded(2);
-        long taken = with - used();
+        long taken = HeapUse.freed(() -> load(routes), () -> {
+            view.loading();
+            view.loaded(2);
+        });
 
         assertThat(estimate).isBetween(taken * 3 / 4, taken * 3 / 2);
     }

@@ -3,6 +3,7 @@ package dev.store.server.xds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.server.testing.AnswersTaken;
+import dev.store.server.testing.HeapUse;
 import dev.store.server.xds.v3.DiscoveryResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,17 +15,10 @@ class FollowedMemoryTest {
     private static final int CLIENTS = 100;
     private static final int NAMES = 1_000;
 
-    private static long used() {
-        for (int i = 0; i < 3; i++) {
-            System.gc();
-        }
-        return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
-    }
+    private final SmallPlane plane = new SmallPlane(Long.MAX_VALUE);
+    private final List<WholeStream> clients = new ArrayList<>();
 
-    @Test
-    void aFollowedResourceTakesNoMoreThanIsReckoned() {
-        SmallPlane plane = new SmallPlane(Long.MAX_VALUE);
-        List<WholeStream> clients = new ArrayList<>();
+    private void connect() {
         for (int i = 0; i < CLIENTS; i++) {
             // Each client brings texts of its own.
             AnswersTaken<DiscoveryResponse> call = new AnswersTaken<>();
@@ -33,10 +27,16 @@ class FollowedMemoryTest {
                     IntStream.range(0, NAMES).mapToObj(k -> "service-" + k).toArray(String[]::new)));
             call.answers.clear();
         }
-        long with = used();
+    }
+
+    private void leave() {
         clients.forEach(WholeStream::cancel);
         clients.clear();
-        long each = (with - used()) / CLIENTS / NAMES;
+    }
+
+    @Test
+    void aFollowedResourceTakesNoMoreThanIsReckoned() {
+        long each = HeapUse.freed(this::connect, this::leave) / CLIENTS / NAMES;
 
         assertThat(each).isBetween(Proxies.RESOURCE_BYTES / 2L, (long) Proxies.RESOURCE_BYTES);
     }
