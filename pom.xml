@@ -96,7 +96,8 @@
     <root>${maven.multiModuleProjectDirectory}</root>
     <!-- Flags only newer JDKs know; the profile below fills them in. -->
     <test.jvm.newer/>
-    <test.jvm>-Xmx1g -XX:+EnableDynamicAgentLoading -Xshare:auto ${test.jvm.newer}</test.jvm>
+    <!-- Tests end before the optimizing compiler has paid for the core that it takes from them. -->
+    <test.jvm>-Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+EnableDynamicAgentLoading -Xshare:auto ${test.jvm.newer}</test.jvm>
   </properties>
 
   <dependencyManagement>
