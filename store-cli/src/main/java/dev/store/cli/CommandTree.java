@@ -36,9 +36,12 @@ import dev.store.cli.xds.XdsCommands;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Help.Ansi;
@@ -56,52 +59,73 @@ final class CommandTree {
     private static final int HELP_COLUMNS_MAX = 110;
     private static final String SHARED_SECTION = "sharedOptions";
 
+    /** Commands and groups of them by their first word, in the order of the help. */
+    private static final Map<String, Function<Context, Object>> BRANCHES = branches();
+
     private CommandTree() {}
 
     /** Runs a command line and returns its exit code. */
     static int execute(String[] args, Context context) {
-        return build(context).execute(FirstWords.understood(args));
+        String[] words = FirstWords.understood(args);
+        // Describing all commands takes longer than running one. Completion is about all, and so are help and
+        // suggestions.
+        boolean one = words.length > 0 && BRANCHES.containsKey(words[0]) && !words[0].equals("completion");
+        return build(one ? List.of(words[0]) : BRANCHES.keySet(), context).execute(words);
     }
 
     /** The tree. */
     static CommandLine build(Context context) {
+        return build(BRANCHES.keySet(), context);
+    }
+
+    private static CommandLine build(Collection<String> names, Context context) {
         CommandLine root = new CommandLine(new RootCommand(context));
-        root.addSubcommand(new GetCommand(context));
-        root.addSubcommand(new PutCommand(context));
-        root.addSubcommand(new DelCommand(context));
-        root.addSubcommand(new RangeCommand(context));
-        root.addSubcommand(new WatchCommand(context));
-        root.addSubcommand(new TxnCommand(context));
-        root.addSubcommand(LeaseCommands.tree(context));
-        root.addSubcommand(ServiceCommands.tree(context));
-        root.addSubcommand(ConfigCommands.tree(context));
-        root.addSubcommand(TrafficCommands.tree(context));
-        root.addSubcommand(LockCommand.tree(context));
-        root.addSubcommand(new SemaphoreCommand(context));
-        root.addSubcommand(new ElectCommand(context));
-        root.addSubcommand(XdsCommands.tree(context));
-        root.addSubcommand(new CompactCommand(context));
-        root.addSubcommand(MemberCommands.tree(context));
-        root.addSubcommand(new StatusCommand(context));
-        root.addSubcommand(SnapshotCommands.tree(context));
-        root.addSubcommand(new LoginCommand(context));
-        root.addSubcommand(new PasswdCommand(context));
-        root.addSubcommand(new LogoutCommand(context));
-        root.addSubcommand(new WhoAmI(context));
-        root.addSubcommand(AccessCommands.tree(context));
-        root.addSubcommand(UserCommands.tree(context));
-        root.addSubcommand(RoleCommands.tree(context));
-        root.addSubcommand(TokenCommands.tree(context));
-        root.addSubcommand(ContextCommands.tree(context));
-        root.addSubcommand(CertCommands.tree(context));
-        root.addSubcommand(NamespaceCommands.tree(context));
-        root.addSubcommand(new ServerCommand(context));
-        root.addSubcommand(ClusterCommands.tree(context));
-        root.addSubcommand(new DemoCommand(context));
-        root.addSubcommand(new VersionCommand(context));
-        root.addSubcommand(new CompletionCommand(context));
+        BRANCHES.forEach((name, branch) -> {
+            if (names.contains(name)) {
+                root.addSubcommand(name, branch.apply(context));
+            }
+        });
         arrange(root, context);
         return root;
+    }
+
+    private static Map<String, Function<Context, Object>> branches() {
+        Map<String, Function<Context, Object>> all = new LinkedHashMap<>();
+        all.put("get", GetCommand::new);
+        all.put("put", PutCommand::new);
+        all.put("del", DelCommand::new);
+        all.put("range", RangeCommand::new);
+        all.put("watch", WatchCommand::new);
+        all.put("txn", TxnCommand::new);
+        all.put("lease", LeaseCommands::tree);
+        all.put("service", ServiceCommands::tree);
+        all.put("config", ConfigCommands::tree);
+        all.put("traffic", TrafficCommands::tree);
+        all.put("lock", LockCommand::tree);
+        all.put("semaphore", SemaphoreCommand::new);
+        all.put("elect", ElectCommand::new);
+        all.put("xds", XdsCommands::tree);
+        all.put("compact", CompactCommand::new);
+        all.put("member", MemberCommands::tree);
+        all.put("status", StatusCommand::new);
+        all.put("snapshot", SnapshotCommands::tree);
+        all.put("login", LoginCommand::new);
+        all.put("passwd", PasswdCommand::new);
+        all.put("logout", LogoutCommand::new);
+        all.put("whoami", WhoAmI::new);
+        all.put("access", AccessCommands::tree);
+        all.put("user", UserCommands::tree);
+        all.put("role", RoleCommands::tree);
+        all.put("token", TokenCommands::tree);
+        all.put("context", ContextCommands::tree);
+        all.put("cert", CertCommands::tree);
+        all.put("namespace", NamespaceCommands::tree);
+        all.put("server", ServerCommand::new);
+        all.put("cluster", ClusterCommands::tree);
+        all.put("demo", DemoCommand::new);
+        all.put("version", VersionCommand::new);
+        all.put("completion", CompletionCommand::new);
+        return all;
     }
 
     private static void arrange(CommandLine root, Context context) {
@@ -123,6 +147,7 @@ final class CommandTree {
         for (CommandLine command : all) {
             Map<String, CommandLine.IHelpSectionRenderer> sections = command.getHelpSectionMap();
             sections.put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, help -> options(help, false));
+            sections.put(UsageMessageSpec.SECTION_KEY_DESCRIPTION, CommandTree::description);
             sections.put(SHARED_SECTION, help -> options(help, true));
             command.getCommandSpec().usageMessage().abbreviateSynopsis(true);
         }
@@ -138,6 +163,24 @@ final class CommandTree {
                 collect(sub, all);
             }
         }
+    }
+
+    /** Lines that go on with a sentence are joined, so that it is broken only where the terminal ends. */
+    private static String description(Help help) {
+        UsageMessageSpec usage = help.commandSpec().usageMessage();
+        if (usage.description().length == 0) {
+            return "";
+        }
+        String[] paragraphs = String.join("\n", usage.description())
+                .replaceAll("(?m)(?<=^\\S.{0,200}[^.:\n])\n(?=\\S)", " ")
+                .split("\n", -1);
+        return Help.join(
+                        help.ansi(),
+                        usage.width(),
+                        usage.adjustLineBreaksForWideCJKCharacters(),
+                        paragraphs,
+                        new StringBuilder())
+                .toString();
     }
 
     private static String options(Help help, boolean shared) {

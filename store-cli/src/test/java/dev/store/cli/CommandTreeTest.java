@@ -219,4 +219,16 @@ class CommandTreeTest {
         assertThat(bash.waitFor(20, TimeUnit.SECONDS)).isTrue();
         return output;
     }
+
+    @Test
+    void eachFirstWordIsANameOfItsCommand() {
+        CommandTree.build(new CommandRun().context()).getSubcommands().forEach((word, command) -> assertThat(
+                        command.getCommandSpec().names())
+                .contains(word));
+    }
+
+    @Test
+    void aSentenceOfTheHelpIsBrokenOnlyWhereTheTerminalEnds() {
+        assertThat(new CommandRun().run("service", "register", "--help").out()).contains("kept alive until ^C");
+    }
 }
