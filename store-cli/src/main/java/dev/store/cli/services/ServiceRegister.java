@@ -95,6 +95,13 @@ final class ServiceRegister extends StreamCommand {
             description = "A further port.")
     Map<String, Integer> ports = Map.of();
 
+    @Option(
+            names = "--protocol",
+            paramLabel = "NAME",
+            order = 5,
+            description = "What the first port speaks, such as grpc: proxies call by HTTP/1.1 unless told.")
+    String protocol = "";
+
     @Option(names = "--version", paramLabel = "VERSION", order = 6, description = "Its version.")
     String version = "";
 
@@ -238,7 +245,7 @@ final class ServiceRegister extends StreamCommand {
         }
         Registration made = Registration.of(service, node, id)
                 .address(place.host())
-                .port("", place.port())
+                .port("", place.port(), protocol)
                 .version(version)
                 .zone(zone)
                 .region(region)

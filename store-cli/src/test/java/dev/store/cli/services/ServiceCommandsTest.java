@@ -341,6 +341,8 @@ class ServiceCommandsTest {
                             "h1",
                             "--port",
                             "admin=9",
+                            "--protocol",
+                            "grpc",
                             "--tag",
                             "blue",
                             "--check",
@@ -350,6 +352,7 @@ class ServiceCommandsTest {
             Instance instance = ((RegisterRequest) member.requests().get(0)).getInstance();
             assertThat(instance.getAddress()).isEqualTo("10.0.0.7");
             assertThat(instance.getPortsList()).extracting(Port::getNumber).containsExactly(8080, 9);
+            assertThat(instance.getPorts(0).getProtocol()).isEqualTo("grpc");
             assertThat(instance.getTtlMs()).isZero();
             assertThat(instance.getChecks(0).hasReported()).isTrue();
             assertThat(CommandRun.against(member.endpoint())
