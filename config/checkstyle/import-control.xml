@@ -59,7 +59,7 @@
     <disallow pkg="dev.store.server.etcd.v3"/>
     <disallow pkg="dev.store.server.xds.v3"/>
     <allow pkg="dev.store.server" local-only="true"/>
-    <allow pkg="dev\.store\.server\.(settings|tls|edge|records|accounts|quotas|steering|member|peer|watch|snapshots|http|metrics|face)" regex="true"/>
+    <allow pkg="dev\.store\.server\.(settings|tls|edge|records|accounts|quotas|gray|steering|member|peer|watch|snapshots|http|metrics|face)" regex="true"/>
     <!-- Of tests only. -->
     <allow pkg="dev.store.server.testing"/>
     <allow class="dev.store.server.training.FreePorts"/>
@@ -70,6 +70,9 @@
 
     <subpackage name="settings">
       <allow pkg="dev\.store\.server\.(settings|testing)" regex="true"/>
+      <disallow pkg="dev.store.server"/>
+    </subpackage>
+    <subpackage name="gray">
       <disallow pkg="dev.store.server"/>
     </subpackage>
     <subpackage name="tls">
@@ -85,7 +88,7 @@
       <disallow pkg="dev.store.server"/>
     </subpackage>
     <subpackage name="(accounts|quotas|steering)" regex="true">
-      <allow pkg="dev\.store\.server\.(settings|tls|edge|records|testing)" regex="true"/>
+      <allow pkg="dev\.store\.server\.(settings|tls|edge|records|gray|testing)" regex="true"/>
       <disallow pkg="dev.store.server"/>
     </subpackage>
     <subpackage name="metrics">

@@ -245,6 +245,12 @@ public final class Limits {
     /** Most conditions of all matches of a traffic policy. */
     public static final int TRAFFIC_CONDITIONS = 4_096;
 
+    /** Headers that a route sets and adds, in requests or in responses. */
+    public static final int TRAFFIC_HEADERS = 100;
+
+    /** Bytes of the id and labels by which gray releases of traffic policies choose a caller. */
+    public static final int TRAFFIC_CALLER_BYTES = 1_024;
+
     /** Most services that one watch of traffic policies names. */
     public static final int TRAFFIC_WATCH_SERVICES = 1_000;
 

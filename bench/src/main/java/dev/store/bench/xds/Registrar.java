@@ -55,7 +55,8 @@ public final class Registrar {
                                 .setService(service)
                                 .setNode("bench")
                                 .setId(Integer.toString(endpoint))
-                                .setAddress("10.0.0.1")
+                                .setAddress("127." + (endpoint >> 16 & 255) + "." + (endpoint >> 8 & 255) + "."
+                                        + (endpoint & 255))
                                 .addPorts(Port.newBuilder().setNumber(port)))
                         .build(),
                 PATIENCE);

@@ -2,6 +2,7 @@ package dev.store.api.client;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.OperationId;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.ResponseHeader;
@@ -32,6 +33,11 @@ public final class Calls {
     /** The namespace of the client; empty means {@code default}. */
     public String namespace() {
         return scope.namespace();
+    }
+
+    /** Who calls services by this client, see {@link StoreClientBuilder#caller}. */
+    public ConfigInstance caller() {
+        return scope.connection.caller();
     }
 
     /** The same calls with another timeout: more than 0, at most 5 minutes. */

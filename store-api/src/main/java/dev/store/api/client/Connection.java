@@ -1,5 +1,6 @@
 package dev.store.api.client;
 
+import dev.store.api.v1.ConfigInstance;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -16,6 +17,7 @@ final class Connection {
     private final boolean failFast;
     private final @Nullable Executor callbacks;
     private final @Nullable TraceContext trace;
+    private final @Nullable ConfigInstance caller;
     private final Timer timer = new Timer();
     private final Map<String, Session> sessions = new ConcurrentHashMap<>();
     private volatile @Nullable Operations operations;
@@ -26,11 +28,22 @@ final class Connection {
     private volatile boolean closed;
 
     Connection(Endpoints endpoints, boolean failFast, @Nullable Executor callbacks) {
-        this(endpoints, failFast, callbacks, null);
+        this(endpoints, failFast, callbacks, null, null);
     }
 
-    /** @param trace tells of which trace calls are a part; null for none */
-    Connection(Endpoints endpoints, boolean failFast, @Nullable Executor callbacks, @Nullable TraceContext trace) {
+    /**
+     * Makes it; nothing is dialed yet.
+     *
+     * @param trace tells of which trace calls are a part; null for none
+     * @param caller who calls services; null if that was not said
+     */
+    Connection(
+            Endpoints endpoints,
+            boolean failFast,
+            @Nullable Executor callbacks,
+            @Nullable TraceContext trace,
+            @Nullable ConfigInstance caller) {
+        this.caller = caller;
         this.trace = trace;
         this.endpoints = endpoints;
         this.failFast = failFast;
@@ -55,6 +68,14 @@ final class Connection {
     @Nullable
     TraceContext trace() {
         return trace;
+    }
+
+    ConfigInstance caller() {
+        return caller != null
+                ? caller
+                : ConfigInstance.newBuilder()
+                        .setId(System.getenv().getOrDefault("HOSTNAME", ""))
+                        .build();
     }
 
     Timer timer() {

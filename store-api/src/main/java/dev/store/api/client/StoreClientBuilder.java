@@ -1,5 +1,7 @@
 package dev.store.api.client;
 
+import dev.store.api.Limits;
+import dev.store.api.v1.ConfigInstance;
 import io.grpc.ChannelCredentials;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +23,7 @@ public final class StoreClientBuilder {
     private boolean shuffled = true;
     private boolean failFast;
     private @Nullable TraceContext trace;
+    private @Nullable ConfigInstance caller;
 
     StoreClientBuilder() {}
 
@@ -95,6 +98,23 @@ public final class StoreClientBuilder {
      */
     public StoreClientBuilder traceContext(Supplier<Map<String, String>> headers) {
         trace = new TraceContext(Objects.requireNonNull(headers, "headers"));
+        return this;
+    }
+
+    /**
+     * Says who calls services by this client, so that gray releases of traffic policies can choose it. If not set, its id is what
+     * {@code HOSTNAME} says.
+     *
+     * @throws IllegalArgumentException if id and labels have more than {@link Limits#TRAFFIC_CALLER_BYTES}
+     */
+    public StoreClientBuilder caller(String id, Map<String, String> labels) {
+        ConfigInstance said =
+                ConfigInstance.newBuilder().setId(id).putAllLabels(labels).build();
+        if (said.getSerializedSize() > Limits.TRAFFIC_CALLER_BYTES) {
+            throw new IllegalArgumentException("caller: " + said.getSerializedSize() + " bytes (expected: at most "
+                    + Limits.TRAFFIC_CALLER_BYTES + ")");
+        }
+        caller = said;
         return this;
     }
 
@@ -179,6 +199,6 @@ public final class StoreClientBuilder {
         }
         Endpoints members = new Endpoints(endpoints, security.channels(DEFAULT_PING_SECONDS), shuffled);
         return new StoreClient(
-                security.connected(new Scope(new Connection(members, failFast, callbacks, trace), settings)));
+                security.connected(new Scope(new Connection(members, failFast, callbacks, trace, caller), settings)));
     }
 }

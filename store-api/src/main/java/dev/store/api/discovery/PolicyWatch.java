@@ -85,6 +85,7 @@ final class PolicyWatch implements AutoCloseable {
         opened.send(TrafficWatchRequest.newBuilder()
                 .setNamespace(calls.namespace())
                 .addServices(service)
+                .setCaller(calls.caller())
                 .build());
         opened.halfClose();
     }

@@ -1,5 +1,6 @@
 package dev.store.cli.traffic;
 
+import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.TrafficDestination;
 import dev.store.api.v1.TrafficExplainRequest;
 import dev.store.api.v1.TrafficExplainResponse;
@@ -63,6 +64,24 @@ final class TrafficExplain extends CallCommand {
     @Nullable
     String file;
 
+    @Option(names = "--instance", paramLabel = "ID", order = 6, description = "Id of the caller, for a gray release.")
+    String instance = "";
+
+    @Option(
+            names = "--label",
+            parameterConsumer = NamedValues.class,
+            paramLabel = "NAME=VALUE",
+            order = 7,
+            description = "A label of the caller, for a gray release; may be repeated.")
+    Map<String, String> labels = new LinkedHashMap<>();
+
+    @Option(
+            names = "--address",
+            paramLabel = "IP",
+            order = 8,
+            description = "Address of the caller, for a gray release.")
+    String address = "";
+
     TrafficExplain(Context context) {
         super(context);
     }
@@ -79,6 +98,10 @@ final class TrafficExplain extends CallCommand {
                 .setMethod(method)
                 .setHost(host)
                 .setZone(zone)
+                .setCaller(ConfigInstance.newBuilder()
+                        .setId(instance)
+                        .putAllLabels(labels)
+                        .setAddress(address))
                 .putAllHeaders(headers);
         if (file != null) {
             request.setPolicy(PolicyFile.of(context, file, service).text());

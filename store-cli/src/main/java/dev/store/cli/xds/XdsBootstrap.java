@@ -8,8 +8,10 @@ import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Durations;
 import dev.store.cli.command.ExitCode;
+import dev.store.cli.command.NamedValues;
 import dev.store.cli.command.Reach;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -116,6 +118,14 @@ final class XdsBootstrap extends CallCommand {
             description = "For gRPC: its server demands certificates as the traffic policy of this service says.")
     String serves = "";
 
+    @Option(
+            names = "--label",
+            parameterConsumer = NamedValues.class,
+            paramLabel = "NAME=VALUE",
+            order = 13,
+            description = "What gray releases of policies may choose it by; may be repeated.")
+    Map<String, String> labels = new LinkedHashMap<>();
+
     XdsBootstrap(Context context) {
         super(context);
     }
@@ -140,8 +150,16 @@ final class XdsBootstrap extends CallCommand {
                 .setAppCaFile(Reach.absolute(authorities))
                 .setRefreshMs(Durations.parseMillis("--app-refresh", refresh))
                 .setServes(serves)
+                .putAllLabels(labels)
+                .setServerName(security.getOrDefault("STORE_SERVER_NAME", ""))
                 .build();
         context.print(calls.unary(XdsMethods.bootstrap(), request).getText());
+        if (request.getCertFile().isEmpty()
+                && !security.getOrDefault("STORE_TOKEN", "").isEmpty()) {
+            context.err()
+                    .println("note: the file holds no token, so its client is anonymous. Make it a certificate with"
+                            + " `store cert client USER`, and name that by --cert and --key.");
+        }
         return ExitCode.OK;
     }
 }

@@ -97,4 +97,11 @@ class XdsCommandsTest {
     void whoTheFileIsForMustBeSaid() {
         assertThat(run("xds", "bootstrap").err()).contains("--for");
     }
+
+    @Test
+    void aUserWithATokenIsToldThatTheFileHasNone() {
+        assertThat(run("xds", "bootstrap", "--for", "envoy", "--token", "secret")
+                        .err())
+                .contains("store cert client USER");
+    }
 }

@@ -21,6 +21,7 @@ import dev.store.raft.access.Rights;
 import dev.store.raft.keyspace.Requests;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.edge.BulkReads;
+import dev.store.server.gray.Instance;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

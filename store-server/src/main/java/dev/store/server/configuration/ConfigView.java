@@ -366,7 +366,7 @@ final class ConfigView implements RecordView {
                 version,
                 gray,
                 row == null ? 0 : row.modRevision(),
-                gray == null ? null : new GrayRule(state.name(), gray.getRule()),
+                gray == null ? null : state.name().grayRule(gray.getRule()),
                 revision);
     }
 

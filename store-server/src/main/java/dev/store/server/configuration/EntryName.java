@@ -1,9 +1,11 @@
 package dev.store.server.configuration;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.v1.ConfigGrayRule;
 import dev.store.api.v1.ConfigKey;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
+import dev.store.server.gray.GrayRule;
 import java.util.Comparator;
 import java.util.List;
 
@@ -60,5 +62,10 @@ record EntryName(String namespace, String group, String name) implements Compara
     @Override
     public String toString() {
         return name.isEmpty() ? group : group + "/" + name;
+    }
+
+    /** Whom a gray release of this entry chooses. */
+    GrayRule grayRule(ConfigGrayRule rule) {
+        return new GrayRule(namespace, toString(), rule);
     }
 }

@@ -14,6 +14,7 @@ import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigRecord;
+import dev.store.server.gray.Instance;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -78,7 +79,7 @@ final class Stored {
             Optional<KeyRecord> row = row(name, name.key(RecordKind.CONFIG_GRAY));
             if (row.isPresent()) {
                 ConfigGrayRecord gray = parseGray(name, row.get());
-                if (new GrayRule(name, gray.getRule()).chooses(instance)) {
+                if (name.grayRule(gray.getRule()).chooses(instance)) {
                     return gray.getVersion();
                 }
             }

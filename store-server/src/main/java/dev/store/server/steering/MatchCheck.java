@@ -18,6 +18,9 @@ final class MatchCheck {
     private static final Pattern METHOD = Pattern.compile("[A-Z]{1,32}");
     private static final Pattern HOST = Pattern.compile("\\*|(\\*\\.)?[A-Za-z0-9_-]+(\\.[A-Za-z0-9_-]+)*");
 
+    private static final Pattern AUTHORITY =
+            Pattern.compile("([A-Za-z0-9._-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}])(:[0-9]{1,5})?");
+
     private final Problems problems;
     private int conditions;
 
@@ -96,6 +99,15 @@ final class MatchCheck {
     void path(String path, String value) {
         if (!value.startsWith("/") || value.indexOf('?') >= 0 || value.indexOf('#') >= 0) {
             problems.add(path, PrintableText.of(value) + " (expected: / first, and no query)");
+        } else if (value.indexOf(' ') >= 0) {
+            problems.add(path, PrintableText.of(value) + " (expected: %20 for a space)");
+        }
+    }
+
+    /** Where calls are sent on to; empty for where they went. */
+    void host(String path, String value) {
+        if (!value.isEmpty()) {
+            text(path, value, AUTHORITY, "a host such as api.example.com or api:8080");
         }
     }
 

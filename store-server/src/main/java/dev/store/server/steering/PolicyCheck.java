@@ -166,6 +166,7 @@ final class PolicyCheck {
         if (redirect.getHost().isEmpty() && redirect.getPath().isEmpty() && !redirect.getHttps()) {
             problems.add(path + ".redirect", "leads nowhere (expected: host, path or https)");
         }
+        matches.host(path + ".redirect.host", redirect.getHost());
         if (!redirect.getPath().isEmpty()) {
             matches.path(path + ".redirect.path", redirect.getPath());
         }
@@ -175,6 +176,7 @@ final class PolicyCheck {
     }
 
     private void rewrite(String path, TrafficRoute route) {
+        matches.host(path + ".host", route.getRewrite().getHost());
         if (route.getRewrite().getPath().isEmpty()) {
             if (route.getRewrite().getHost().isEmpty()) {
                 problems.add(path, "changes nothing (expected: path or host)");

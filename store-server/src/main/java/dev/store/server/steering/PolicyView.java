@@ -1,19 +1,16 @@
 package dev.store.server.steering;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import dev.store.api.error.StoreException;
 import dev.store.api.v1.Put;
-import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficVersion;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
-import dev.store.raft.v1.ConfigRecord;
-import dev.store.raft.v1.ConfigVersionRecord;
 import dev.store.server.records.RecordChange;
 import dev.store.server.records.RecordView;
 import dev.store.server.records.ViewMemory;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -24,13 +21,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** All policies in memory, read from the entries of their group. */
 public final class PolicyView implements RecordView, TrafficPolicies {
-    private static final Logger LOG = LoggerFactory.getLogger(PolicyView.class);
-    private static final Set<RecordKind> KINDS = EnumSet.of(RecordKind.CONFIG, RecordKind.CONFIG_VERSION);
+
+    private static final Set<RecordKind> KINDS =
+            EnumSet.of(RecordKind.CONFIG, RecordKind.CONFIG_VERSION, RecordKind.CONFIG_GRAY);
 
     /**
      * What a policy needs beside its fields, and how much more these need than encoded. {@code PolicyMemoryTest} compares it with the heap;
@@ -42,15 +38,20 @@ public final class PolicyView implements RecordView, TrafficPolicies {
 
     private record Place(String namespace, String service) {}
 
+    /** Those of one namespace, by service. */
+    private record Policies(NavigableMap<String, TrafficVersion> newest, Map<String, GrayPolicy> grays) {
+        Policies() {
+            this(new ConcurrentSkipListMap<>(), new ConcurrentHashMap<>());
+        }
+    }
+
     private final PolicyRule rule;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final ViewMemory memory = ViewMemory.part("traffic policies", 32);
-    private volatile Map<String, ConcurrentSkipListMap<String, TrafficVersion>> shown = new ConcurrentHashMap<>();
+    private volatile Map<String, Policies> shown = new ConcurrentHashMap<>();
 
     // Only touched by the thread of the feed.
-    private Map<String, ConcurrentSkipListMap<String, TrafficVersion>> loading = new ConcurrentHashMap<>();
-    /** Entries whose newest version comes later in the load, with its number. */
-    private final Map<Place, Long> awaited = new HashMap<>();
+    private Map<Place, PolicyRecords> loading = new HashMap<>();
 
     private long heldBytes;
 
@@ -66,8 +67,14 @@ public final class PolicyView implements RecordView, TrafficPolicies {
 
     @Override
     public NavigableMap<String, TrafficVersion> policies(String namespace) {
-        ConcurrentSkipListMap<String, TrafficVersion> policies = shown.get(namespace);
-        return policies == null ? new ConcurrentSkipListMap<>() : policies;
+        Policies policies = shown.get(namespace);
+        return policies == null ? Collections.emptyNavigableMap() : policies.newest;
+    }
+
+    @Override
+    public Map<String, GrayPolicy> grays(String namespace) {
+        Policies policies = shown.get(namespace);
+        return policies == null ? Map.of() : policies.grays;
     }
 
     @Override
@@ -77,7 +84,9 @@ public final class PolicyView implements RecordView, TrafficPolicies {
 
     /** How many there are. */
     public int count() {
-        return shown.values().stream().mapToInt(Map::size).sum();
+        return shown.values().stream()
+                .mapToInt(policies -> policies.newest.size())
+                .sum();
     }
 
     @Override
@@ -93,7 +102,12 @@ public final class PolicyView implements RecordView, TrafficPolicies {
     @Override
     public boolean needsMemory(String namespace, RecordKind kind, Put put) {
         Place place = place(namespace, kind, put.getKey());
-        return kind == RecordKind.CONFIG && place != null && policy(namespace, place.service) == null;
+        if (place == null) {
+            return false;
+        }
+        return kind == RecordKind.CONFIG_GRAY
+                ? !grays(namespace).containsKey(place.service)
+                : kind == RecordKind.CONFIG && policy(namespace, place.service) == null;
     }
 
     /** Whose policy a record belongs to; null if it is another entry. */
@@ -105,126 +119,69 @@ public final class PolicyView implements RecordView, TrafficPolicies {
 
     @Override
     public void loading() {
-        loading = new ConcurrentHashMap<>();
-        awaited.clear();
+        loading = new HashMap<>();
     }
 
     @Override
     public void load(String namespace, RecordKind kind, ByteString key, KeyRecord present) {
+        collect(loading, namespace, kind, key, present);
+    }
+
+    /** An entry must come before its other records, as it does in the order of keys. */
+    private void collect(
+            Map<Place, PolicyRecords> to, String namespace, RecordKind kind, ByteString key, KeyRecord row) {
         Place place = place(namespace, kind, key);
         if (place == null) {
             return;
         }
-        // Entries come before versions.
         if (kind == RecordKind.CONFIG) {
-            ConfigRecord entry = entry(place, present);
-            if (isThere(entry)) {
-                awaited.put(place, entry.getNewestVersion());
-            }
-        } else if (awaited.getOrDefault(place, 0L) == RecordKey.number(key)) {
-            TrafficVersion version = version(place, RecordKey.number(key), present, present.modRevision());
-            if (version != null) {
-                loading.computeIfAbsent(namespace, name -> new ConcurrentSkipListMap<>())
-                        .put(place.service, version);
-            }
+            to.put(place, new PolicyRecords(rule, namespace, place.service, row));
+        } else if (to.containsKey(place)) {
+            to.get(place).add(kind, key, row);
         }
     }
 
     @Override
     public void loaded(long revision) {
-        shown = loading;
-        loading = new ConcurrentHashMap<>();
-        awaited.clear();
-        heldBytes = shown.values().stream()
-                .flatMap(policies -> policies.values().stream())
-                .mapToLong(PolicyView::bytes)
-                .sum();
+        Map<String, Policies> all = new ConcurrentHashMap<>();
+        heldBytes = 0;
+        loading.forEach((place, records) -> show(all, place, records));
+        loading = new HashMap<>();
+        shown = all;
         memory.holds(heldBytes);
         listeners.forEach(Listener::replaced);
     }
 
     @Override
     public void apply(long revision, List<RecordChange> changes) {
-        Map<Place, ConfigRecord> entries = new HashMap<>();
-        Map<Place, Map<Long, KeyRecord>> versions = new HashMap<>();
-        for (RecordChange change : changes) {
-            Place place = place(change.namespace(), change.kind(), change.key());
-            KeyRecord current = change.current();
-            if (place != null && current != null) {
-                if (change.kind() == RecordKind.CONFIG) {
-                    entries.put(place, entry(place, current));
-                } else {
-                    versions.computeIfAbsent(place, name -> new HashMap<>())
-                            .put(RecordKey.number(change.key()), current);
-                }
-            }
-        }
-        entries.forEach((place, entry) -> apply(revision, place, entry, versions.getOrDefault(place, Map.of())));
-    }
-
-    private void apply(long revision, Place place, ConfigRecord entry, Map<Long, KeyRecord> written) {
-        ConcurrentSkipListMap<String, TrafficVersion> policies =
-                shown.computeIfAbsent(place.namespace, name -> new ConcurrentSkipListMap<>());
-        TrafficVersion before = policies.get(place.service);
-        KeyRecord newest = written.get(entry.getNewestVersion());
-        if (isThere(entry) && newest == null) {
-            // Only a gray release has begun or ended.
-            return;
-        }
-        TrafficVersion after =
-                isThere(entry) && newest != null ? version(place, entry.getNewestVersion(), newest, revision) : null;
-        if (after == null) {
-            policies.remove(place.service);
-        } else {
-            policies.put(place.service, after);
-        }
-        heldBytes += bytes(after) - bytes(before);
+        Map<Place, PolicyRecords> written = new HashMap<>();
+        changes.stream()
+                .sorted(Comparator.comparing(change -> change.kind() != RecordKind.CONFIG))
+                .forEachOrdered(change -> {
+                    KeyRecord current = change.current();
+                    if (current != null) {
+                        collect(written, change.namespace(), change.kind(), change.key(), current);
+                    }
+                });
+        written.forEach((place, records) -> show(shown, place, records));
         memory.holds(heldBytes);
-        if (before != null || after != null) {
-            listeners.forEach(listener -> listener.changed(place.namespace, place.service));
-        }
+        written.keySet()
+                .forEach(place -> listeners.forEach(listener -> listener.changed(place.namespace, place.service)));
     }
 
-    /** Whether an entry has a newest version for everybody: gray ones alone are for a few. */
-    private static boolean isThere(ConfigRecord entry) {
-        return !entry.getDeleted() && entry.getNewestVersion() > 0;
+    private void show(Map<String, Policies> all, Place place, PolicyRecords records) {
+        Policies policies = all.computeIfAbsent(place.namespace, name -> new Policies());
+        heldBytes -= bytes(policies, place.service);
+        // In this order, so that who follows a gray version that is promoted never finds the old one.
+        policies.newest.compute(place.service, (service, before) -> records.newest(before));
+        policies.grays.compute(place.service, (service, before) -> records.gray(before));
+        heldBytes += bytes(policies, place.service);
     }
 
-    private @Nullable TrafficVersion version(Place place, long number, KeyRecord row, long revision) {
-        try {
-            ConfigVersionRecord stored = ConfigVersionRecord.parseFrom(row.value());
-            TrafficPolicy policy = rule.read(place.service, stored.getType(), stored.getContent());
-            return TrafficVersion.newBuilder()
-                    .setPolicy(policy)
-                    .setVersion(number)
-                    .setRevision(revision)
-                    .build();
-        } catch (StoreException e) {
-            // Published before there were policies.
-            LOG.warn(
-                    "an entry steers no calls: namespace={} entry={}/{} version={}: {}",
-                    place.namespace,
-                    PolicyRule.GROUP,
-                    place.service,
-                    number,
-                    e.getMessage());
-            return null;
-        } catch (InvalidProtocolBufferException e) {
-            throw broken(place, e);
-        }
-    }
-
-    private static ConfigRecord entry(Place place, KeyRecord row) {
-        try {
-            return ConfigRecord.parseFrom(row.value());
-        } catch (InvalidProtocolBufferException e) {
-            throw broken(place, e);
-        }
-    }
-
-    private static IllegalStateException broken(Place place, InvalidProtocolBufferException cause) {
-        return new IllegalStateException(
-                "a record of configuration entry " + PolicyRule.GROUP + "/" + place.service + " cannot be read", cause);
+    private static long bytes(Policies policies, String service) {
+        GrayPolicy gray = policies.grays.get(service);
+        return bytes(policies.newest.get(service))
+                + (gray == null ? 0 : bytes(gray.version()) + (long) FIELDS_FACTOR * gray.ruleBytes());
     }
 
     private static long bytes(@Nullable TrafficVersion version) {

@@ -1,5 +1,6 @@
 package dev.store.server.steering;
 
+import dev.store.api.Limits;
 import dev.store.api.text.PrintableText;
 import dev.store.api.v1.TrafficFault;
 import dev.store.api.v1.TrafficHeaders;
@@ -95,10 +96,18 @@ final class RulesCheck {
     }
 
     void headers(String path, TrafficHeaders headers) {
-        MatchCheck names = new MatchCheck(problems);
-        headers.getSetMap().keySet().forEach(name -> names.headerName(path + ".set", name));
-        headers.getAddMap().keySet().forEach(name -> names.headerName(path + ".add", name));
-        headers.getRemoveList().forEach(name -> names.headerName(path + ".remove", name));
+        headers.getSetMap().keySet().forEach(name -> header(path + ".set", name));
+        headers.getAddMap().keySet().forEach(name -> header(path + ".add", name));
+        headers.getRemoveList().forEach(name -> header(path + ".remove", name));
+        between(path, headers.getSetCount() + headers.getAddCount(), 0, Limits.TRAFFIC_HEADERS);
+    }
+
+    /** For one header that it cannot change, a proxy refuses the routes of all services. */
+    private void header(String path, String name) {
+        new MatchCheck(problems).headerName(path, name);
+        if (name.equalsIgnoreCase("host")) {
+            problems.add(path, PrintableText.of(name) + " (expected: another header; rewrite.host changes the host)");
+        }
     }
 
     void time(String path, long millis, long most) {

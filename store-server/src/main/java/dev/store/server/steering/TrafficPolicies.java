@@ -1,11 +1,13 @@
 package dev.store.server.steering;
 
 import dev.store.api.v1.TrafficVersion;
+import dev.store.server.gray.Instance;
+import java.util.Map;
 import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The policies of services, as the views in memory show them: of each the newest version. Whoever answers by them waits first
+ * The policies of services, as the views in memory show them: of each the newest version, and a gray one. Whoever answers by them waits first
  * until the views are as fresh as he needs, see {@link dev.store.server.records.Records#fresh}.
  */
 public interface TrafficPolicies {
@@ -16,12 +18,21 @@ public interface TrafficPolicies {
     /** All policies of a namespace by service; changes while it is looked at. */
     NavigableMap<String, TrafficVersion> policies(String namespace);
 
+    /** The gray releases of a namespace by service; changes while it is looked at. */
+    Map<String, GrayPolicy> grays(String namespace);
+
+    /** The policy of a service that a caller is to follow; null if there is none for it. */
+    default @Nullable TrafficVersion policyFor(Instance caller, String namespace, String service) {
+        GrayPolicy gray = grays(namespace).get(service);
+        return gray != null && gray.rule().chooses(caller) ? gray.version() : policy(namespace, service);
+    }
+
     /** Tells somebody of all changes from now on. To be called before the node serves, never to be taken back. */
     void listen(Listener listener);
 
     /** Is told, on the thread that feeds the views, what has changed; must only hand over. */
     interface Listener {
-        /** A policy was published or deleted; the views show it. */
+        /** A policy was published or deleted, or its gray release has changed; the views show it. */
         void changed(String namespace, String service);
 
         /** Anything may have changed. */

@@ -20,7 +20,9 @@ import dev.store.raft.Caller;
 import dev.store.raft.access.Demand;
 import dev.store.raft.access.NameSpan;
 import dev.store.raft.access.Rights;
+import dev.store.server.gray.Instance;
 import dev.store.server.records.KnownServices;
+import dev.store.server.steering.GrayPolicy;
 import dev.store.server.steering.PolicyRule;
 import dev.store.server.steering.TrafficPolicies;
 import java.util.LinkedHashSet;
@@ -124,7 +126,13 @@ final class Explainer {
             return rule.read(
                     request.getService(), ConfigType.CONFIG_TYPE_YAML, ByteString.copyFromUtf8(request.getPolicy()));
         }
-        TrafficVersion version = policies.policy(caller.namespace(), request.getService());
+        TrafficVersion version =
+                policies.policyFor(Instance.calling(request.getCaller(), ""), caller.namespace(), request.getService());
+        GrayPolicy gray = policies.grays(caller.namespace()).get(request.getService());
+        if (gray != null) {
+            notes.add("version " + gray.version().getVersion() + " is in a gray release, which "
+                    + (gray.version().equals(version) ? "chooses" : "does not choose") + " this caller");
+        }
         if (version == null) {
             notes.add(request.getService() + " has no traffic policy");
             return TrafficPolicy.newBuilder().setService(request.getService()).build();

@@ -5,6 +5,7 @@ import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficVersion;
 import dev.store.api.v1.TrafficWatchResponse;
 import dev.store.server.edge.AnswerStream;
+import dev.store.server.gray.Instance;
 import dev.store.server.steering.TrafficPolicies;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.HashMap;
@@ -25,8 +26,9 @@ final class PolicyWatch extends AnswerStream<TrafficWatchResponse> {
      * What is watched.
      *
      * @param services empty means all
+     * @param caller for gray releases
      */
-    record Wanted(String namespace, Set<String> services) {}
+    record Wanted(String namespace, Set<String> services, Instance caller) {}
 
     private record Sent(long version, long revision) {}
 
@@ -100,6 +102,9 @@ final class PolicyWatch extends AnswerStream<TrafficWatchResponse> {
                     wanted.services().isEmpty()
                             ? policies.policies(wanted.namespace()).keySet()
                             : wanted.services());
+            if (wanted.services().isEmpty()) {
+                changed.addAll(policies.grays(wanted.namespace()).keySet());
+            }
             changed.addAll(sent.keySet());
         }
         int bytes = 0;
@@ -123,7 +128,7 @@ final class PolicyWatch extends AnswerStream<TrafficWatchResponse> {
 
     /** What the caller does not know yet of a service; null if there is nothing. */
     private @Nullable TrafficVersion news(String service) {
-        TrafficVersion now = policies.policy(wanted.namespace(), service);
+        TrafficVersion now = policies.policyFor(wanted.caller(), wanted.namespace(), service);
         Sent before = sent.get(service);
         if (now == null) {
             sent.remove(service);

@@ -9,6 +9,7 @@ import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.TrafficWatchResponse;
 import dev.store.server.edge.Headers;
 import dev.store.server.edge.SerialTask;
+import dev.store.server.gray.Instance;
 import dev.store.server.records.Records;
 import dev.store.server.steering.TrafficPolicies;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -79,6 +80,7 @@ final class PolicyWatches implements TrafficPolicies.Listener {
     void open(
             String namespace,
             List<String> services,
+            Instance caller,
             ServerCallStreamObserver<TrafficWatchResponse> call,
             Records records,
             Headers headers) {
@@ -99,7 +101,7 @@ final class PolicyWatches implements TrafficPolicies.Listener {
         PolicyWatch watch = new PolicyWatch(
                 call,
                 executor,
-                new PolicyWatch.Wanted(namespace, names),
+                new PolicyWatch.Wanted(namespace, names, caller),
                 policies,
                 () -> headers.at(records.reached()));
         List<Place> places = names.isEmpty()

@@ -19,6 +19,7 @@ import dev.store.raft.keyspace.Requests;
 import dev.store.server.edge.Headers;
 import dev.store.server.edge.Rule;
 import dev.store.server.edge.ServiceMethods;
+import dev.store.server.gray.Instance;
 import dev.store.server.records.Records;
 import dev.store.server.steering.PolicyRule;
 import dev.store.server.steering.TrafficPolicies;
@@ -72,7 +73,10 @@ final class TrafficService {
                     for (int i = 0; i < request.getServicesCount(); i++) {
                         service("services[" + i + "]", request.getServices(i));
                     }
-                    watches.open(caller.namespace(), request.getServicesList(), call, records, headers);
+                    Instance follower = request.hasCaller()
+                            ? Instance.calling(request.getCaller(), caller.address())
+                            : Instance.NOBODY;
+                    watches.open(caller.namespace(), request.getServicesList(), follower, call, records, headers);
                 })
                 .bound();
     }

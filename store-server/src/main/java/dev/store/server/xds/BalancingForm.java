@@ -8,7 +8,6 @@ import dev.store.api.v1.Balancing;
 import dev.store.server.xds.v3.ClientSideWeightedRoundRobin;
 import dev.store.server.xds.v3.LeastRequest;
 import dev.store.server.xds.v3.LoadBalancingPolicy;
-import dev.store.server.xds.v3.Maglev;
 import dev.store.server.xds.v3.Random;
 import dev.store.server.xds.v3.RingHash;
 import dev.store.server.xds.v3.RoundRobin;
@@ -50,12 +49,11 @@ final class BalancingForm {
             // gRPC measures by what servers report of themselves; the fewest calls under way say nearly the same.
             case BALANCING_PEAK_EWMA ->
                 list(fewest.build(), byPlace(ClientSideWeightedRoundRobin.getDefaultInstance()), inTurn);
-            case BALANCING_CONSISTENT_HASH -> {
-                RingHash ring = RingHash.newBuilder()
+            // By Maglev, Envoy keeps finding the instance that has failed when it tries some keys again.
+            case BALANCING_CONSISTENT_HASH ->
+                list(RingHash.newBuilder()
                         .setHashFunction(RingHash.HashFunction.XX_HASH)
-                        .build();
-                yield list(Maglev.getDefaultInstance(), ring);
-            }
+                        .build());
             case BALANCING_ROUND_ROBIN -> list(inTurn);
             // Proxies go by the weights of endpoints; gRPC knows weights of places only, see EndpointForm.
             case BALANCING_WEIGHTED, BALANCING_UNSPECIFIED, UNRECOGNIZED ->

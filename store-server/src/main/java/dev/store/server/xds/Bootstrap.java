@@ -6,31 +6,28 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.util.Durations;
 import dev.store.api.Limits;
+import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.XdsBootstrapRequest;
 import dev.store.api.v1.XdsClientType;
 import dev.store.raft.ReplicaInfo.MemberAddress;
+import dev.store.server.gray.Instance;
 import dev.store.server.settings.Endpoint;
-import dev.store.server.xds.v3.HttpProtocolOptions;
-import dev.store.server.xds.v3.UpstreamTlsContext;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The file that a client begins with: where the members are, how they are approached, and what the client is. */
 final class Bootstrap {
     /** Where a proxy listens unless it is told otherwise. */
-    static final String LISTEN = "127.0.0.1:15001";
+    private static final String LISTEN = "127.0.0.1:15001";
 
-    private static final String TYPES = "type.googleapis.com/";
-    private static final String CONTROL_PLANE = "store";
     private static final int SERVICES = 1_000;
     private static final long REFRESH_MS = 60_000;
     private static final long SECOND_MS = 1_000;
     private static final long HOUR_MS = 3_600_000;
 
     /** Stands for the authorities that the client's machine trusts; Envoy must be told where they are. */
-    private static final String SYSTEM = "system";
+    static final String SYSTEM = "system";
 
-    private static final String SYSTEM_FILE = "/etc/ssl/certs/ca-certificates.crt";
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final XdsBootstrapRequest request;
@@ -51,6 +48,12 @@ final class Bootstrap {
             throw XdsService.invalid("services", request.getServicesCount() + "", "at most " + SERVICES);
         }
         own();
+        var unused = Instance.calling(
+                ConfigInstance.newBuilder()
+                        .setId(request.getNode())
+                        .putAllLabels(request.getLabelsMap())
+                        .build(),
+                "");
         if (request.getEndpointsCount() == 0) {
             known.forEach(member -> members.add(endpoint("endpoints", member.clientEndpoint())));
         }
@@ -86,7 +89,16 @@ final class Bootstrap {
         }
     }
 
-    static Endpoint endpoint(String field, String text) {
+    /** Where a proxy listens; empty for the usual place. */
+    static Endpoint listen(String text) {
+        Endpoint listen = endpoint("listen", text.isEmpty() ? LISTEN : text);
+        if (!HostAddresses.isLiteral(listen.host())) {
+            throw XdsService.invalid("listen", "\"" + text + "\"", "an IP address with a port, such as " + LISTEN);
+        }
+        return listen;
+    }
+
+    private static Endpoint endpoint(String field, String text) {
         try {
             return Endpoint.parse(text);
         } catch (IllegalArgumentException e) {
@@ -98,7 +110,8 @@ final class Bootstrap {
         ObjectNode file =
                 switch (request.getType()) {
                     case XDS_CLIENT_TYPE_GRPC -> grpc();
-                    case XDS_CLIENT_TYPE_ENVOY -> envoy();
+                    case XDS_CLIENT_TYPE_ENVOY ->
+                        new EnvoyBootstrap(request, members).file(node().put("cluster", namespace));
                     case XDS_CLIENT_TYPE_UNSPECIFIED, UNRECOGNIZED ->
                         throw XdsService.invalid("type", request.getTypeValue() + "", "grpc or envoy");
                 };
@@ -113,7 +126,11 @@ final class Bootstrap {
         ObjectNode node = JSON.createObjectNode().put("id", request.getNode());
         // Empty, too: the client for Node.js takes no file without it.
         node.putObject("locality").put("region", request.getRegion()).put("zone", request.getZone());
-        node.putObject("metadata").put("namespace", namespace);
+        ObjectNode said = node.putObject("metadata").put("namespace", namespace);
+        if (request.getLabelsCount() > 0) {
+            ObjectNode labels = said.putObject(Viewer.LABELS);
+            request.getLabelsMap().forEach(labels::put);
+        }
         return node;
     }
 
@@ -150,7 +167,7 @@ final class Bootstrap {
     }
 
     /** A key may stand in the file of its certificate. */
-    private static String orElse(String key, String certificate) {
+    static String orElse(String key, String certificate) {
         return key.isEmpty() ? certificate : key;
     }
 
@@ -164,72 +181,8 @@ final class Bootstrap {
             files.put("ca_certificate_file", request.getCaFile());
         }
         if (!request.getCertFile().isEmpty()) {
-            files.put("certificate_file", request.getCertFile()).put("private_key_file", keyFile());
-        }
-    }
-
-    private String keyFile() {
-        return orElse(request.getKeyFile(), request.getCertFile());
-    }
-
-    private ObjectNode envoy() {
-        ObjectNode file = JSON.createObjectNode();
-        ObjectNode node = node().put("cluster", namespace);
-        Endpoint listen = endpoint("listen", request.getListen().isEmpty() ? LISTEN : request.getListen());
-        ObjectNode said = node.withObject("/metadata").put("listen", listen.toString());
-        if (request.getServicesCount() > 0) {
-            request.getServicesList().forEach(said.putArray("services")::add);
-        }
-        file.set("node", node);
-        ObjectNode dynamic = file.putObject("dynamic_resources");
-        ObjectNode stream =
-                dynamic.putObject("ads_config").put("api_type", "DELTA_GRPC").put("transport_api_version", "V3");
-        stream.putArray("grpc_services").addObject().putObject("envoy_grpc").put("cluster_name", CONTROL_PLANE);
-        for (String kind : List.of("cds_config", "lds_config")) {
-            dynamic.putObject(kind).put("resource_api_version", "V3").putObject("ads");
-        }
-        controlPlane(file.putObject("static_resources").putArray("clusters").addObject());
-        return file;
-    }
-
-    private void controlPlane(ObjectNode cluster) {
-        cluster.put("name", CONTROL_PLANE).put("type", "STRICT_DNS").put("connect_timeout", "1s");
-        ObjectNode assignment = cluster.putObject("load_assignment").put("cluster_name", CONTROL_PLANE);
-        ArrayNode endpoints = assignment.putArray("endpoints").addObject().putArray("lb_endpoints");
-        for (Endpoint member : members) {
-            endpoints
-                    .addObject()
-                    .putObject("endpoint")
-                    .putObject("address")
-                    .putObject("socket_address")
-                    .put("address", member.host())
-                    .put("port_value", member.port());
-        }
-        String http = HttpProtocolOptions.getDescriptor().getFullName();
-        cluster.putObject("typed_extension_protocol_options")
-                .putObject(http)
-                .put("@type", TYPES + http)
-                .putObject("explicit_http_config")
-                .putObject("http2_protocol_options")
-                .putObject("connection_keepalive")
-                .put("interval", "30s")
-                .put("timeout", "5s");
-        if (!request.getCaFile().isEmpty()) {
-            encrypt(cluster.putObject("transport_socket"));
-        }
-    }
-
-    private void encrypt(ObjectNode socket) {
-        ObjectNode tls = socket.put("name", "envoy.transport_sockets.tls")
-                .putObject("typed_config")
-                .put("@type", TYPES + UpstreamTlsContext.getDescriptor().getFullName())
-                .putObject("common_tls_context");
-        String authorities = request.getCaFile().equals(SYSTEM) ? SYSTEM_FILE : request.getCaFile();
-        tls.putObject("validation_context").putObject("trusted_ca").put("filename", authorities);
-        if (!request.getCertFile().isEmpty()) {
-            ObjectNode certificate = tls.putArray("tls_certificates").addObject();
-            certificate.putObject("certificate_chain").put("filename", request.getCertFile());
-            certificate.putObject("private_key").put("filename", keyFile());
+            files.put("certificate_file", request.getCertFile())
+                    .put("private_key_file", orElse(request.getKeyFile(), request.getCertFile()));
         }
     }
 }

@@ -20,8 +20,8 @@ final class CalledPort {
     static @Nullable Port of(Instance instance, String name, Viewer viewer, boolean encrypted) {
         Predicate<Port> best = encrypted
                 ? port -> isEncrypted(port) && isSpoken(kind(port), viewer)
-                : port -> !isEncrypted(port) && isSpoken(port.getProtocol(), viewer);
-        List<Predicate<Port>> wishes = List.of(best, port -> isSpoken(port.getProtocol(), viewer), port -> true);
+                : port -> !isEncrypted(port) && isSpoken(kind(port), viewer);
+        List<Predicate<Port>> wishes = List.of(best, port -> isSpoken(kind(port), viewer), port -> true);
         for (Predicate<Port> wish : wishes) {
             for (Port port : instance.getPortsList()) {
                 if ((name.isEmpty() || port.getName().equals(name)) && wish.test(port)) {
@@ -41,8 +41,8 @@ final class CalledPort {
         return kind(port).equals("grpcs") || kind(port).equals("https");
     }
 
-    /** Some can register a port with a name only. */
-    private static String kind(Port port) {
+    /** The protocol of a port; some can register one with a name only. */
+    static String kind(Port port) {
         return port.getProtocol().isEmpty() ? port.getName() : port.getProtocol();
     }
 }

@@ -79,7 +79,7 @@ final class ClusterForm {
                 && !service.instances().isEmpty()
                 && service.instances().stream().allMatch(state -> {
                     Port port = CalledPort.of(state.getInstance(), name.port(), viewer, encrypted);
-                    return port != null && HTTP2.contains(port.getProtocol());
+                    return port != null && HTTP2.contains(CalledPort.kind(port));
                 });
     }
 

@@ -47,14 +47,13 @@ final class DeltaStream extends ProxyStream<DeltaDiscoveryRequest, DeltaDiscover
                 follow(exchange, name);
             }
         });
-        request.getInitialResourceVersionsMap()
-                .forEach((name, version) -> exchange.subscription().has(name, version));
+        request.getInitialResourceVersionsMap().forEach((name, version) -> has(exchange, name, version));
     }
 
     @Override
     protected @Nullable DeltaDiscoveryResponse next(Exchange exchange, long reached) {
         ResourceKind kind = exchange.kind();
-        Subscription.Update update = exchange.subscription().next(false, name -> resource(kind, name));
+        Subscription.Update update = update(exchange, false);
         if (update == null) {
             return null;
         }

@@ -2,6 +2,7 @@ package dev.store.server.xds;
 
 import com.google.protobuf.UInt32Value;
 import dev.store.api.traffic.TrafficShares;
+import dev.store.api.v1.Balancing;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
@@ -17,15 +18,17 @@ import dev.store.server.xds.v3.LocalityLbEndpoints;
 import dev.store.server.xds.v3.SocketAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Endpoints: the instances that get calls, by place. Clients refuse all of them for one that is not as it should be: an address that
- * is no IP address, a place that is named twice, a priority that is left out.
+ * is no IP address, a place or an address that is named twice, a priority that is left out.
  */
 final class EndpointForm {
     private static final int DEFAULT_WEIGHT = 100;
@@ -65,13 +68,17 @@ final class EndpointForm {
         List<InstanceState> fitting = fitting(name, service, definer);
         int[] priorities = Zones.priorities(fitting, viewer, subject);
         boolean byWeight = !viewer.isProxy() && BalancingForm.isWeighted(subject.balancing());
+        // Envoy's round robin goes by weights, that of all other callers does not.
+        boolean inTurn = subject.balancing() == Balancing.BALANCING_ROUND_ROBIN;
+        // A process that came back under another id is registered twice until its old instance lapses.
+        Set<String> taken = new HashSet<>();
         Map<Spot, List<LbEndpoint>> spots = new TreeMap<>();
         for (int i = 0; i < priorities.length; i++) {
             Instance instance = fitting.get(i).getInstance();
             Port port = CalledPort.of(instance, name.port(), viewer, name.isEncrypted());
             String address = addresses.apply(instance.getAddress());
-            if (port != null && address != null) {
-                int weight = instance.getWeight() == 0 ? DEFAULT_WEIGHT : instance.getWeight();
+            if (port != null && address != null && taken.add(address + " " + port.getNumber())) {
+                int weight = inTurn || instance.getWeight() == 0 ? DEFAULT_WEIGHT : instance.getWeight();
                 Spot spot = new Spot(priorities[i], instance.getRegion(), instance.getZone(), byWeight ? weight : 0);
                 spots.computeIfAbsent(spot, place -> new ArrayList<>()).add(endpoint(address, port, weight));
             }

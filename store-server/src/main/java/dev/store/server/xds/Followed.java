@@ -32,7 +32,7 @@ final class Followed implements Proxies.Follower {
         return sent;
     }
 
-    void sent(Shape shape) {
+    void sent(@Nullable Shape shape) {
         sent = shape;
     }
 

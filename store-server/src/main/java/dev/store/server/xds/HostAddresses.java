@@ -73,7 +73,8 @@ final class HostAddresses {
         return all;
     }
 
-    private static boolean isLiteral(String name) {
+    /** Whether a host is given as an IP address. */
+    static boolean isLiteral(String name) {
         return NetUtil.isValidIpV4Address(name) || NetUtil.isValidIpV6Address(name);
     }
 

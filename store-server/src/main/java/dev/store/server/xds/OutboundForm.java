@@ -28,6 +28,8 @@ final class OutboundForm {
         Endpoint listen = Endpoint.parse(scope.listen());
         HttpConnectionManager manager = HttpConnectionManager.newBuilder()
                 .setStatPrefix(Scope.OUTBOUND)
+                .addUpgradeConfigs(
+                        HttpConnectionManager.UpgradeConfig.newBuilder().setUpgradeType("websocket"))
                 .setRds(Rds.newBuilder()
                         .setConfigSource(ListenerForm.SAME_STREAM)
                         .setRouteConfigName(Scope.OUTBOUND))

@@ -4,12 +4,12 @@ import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRoute;
 import dev.store.api.v1.TrafficTarget;
 import dev.store.api.v1.TrafficVersion;
+import dev.store.server.gray.Instance;
 import dev.store.server.records.KnownServices;
 import dev.store.server.steering.TrafficPolicies;
 import dev.store.server.xds.ResourceName.Place;
 import java.util.Collection;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,12 +19,11 @@ import java.util.concurrent.ConcurrentHashMap;
  * unlike instances, so those proxies are left alone when only these do.
  */
 final class Outline {
-    private static final long NO_POLICY = 0;
 
     private final KnownServices services;
     private final TrafficPolicies policies;
-    /** Services of the namespaces that a proxy follows, with the revisions of their policies. */
-    private final Map<String, Map<String, Long>> followed = new ConcurrentHashMap<>();
+    /** Services of the namespaces that a proxy follows. */
+    private final Map<String, Set<String>> followed = new ConcurrentHashMap<>();
 
     private final Map<String, Long> changes = new ConcurrentHashMap<>();
 
@@ -35,9 +34,8 @@ final class Outline {
 
     /** Somebody follows a namespace now. What he looks at afterwards is at least as new as what later changes are held against. */
     void follow(String namespace) {
-        Map<String, Long> known = new ConcurrentHashMap<>();
-        services.names(namespace).forEach(service -> known.put(service, policy(namespace, service)));
-        policies.policies(namespace).forEach((service, policy) -> known.put(service, policy.getRevision()));
+        Set<String> known = ConcurrentHashMap.newKeySet();
+        known.addAll(services.names(namespace));
         followed.put(namespace, known);
         rise(namespace);
     }
@@ -47,25 +45,23 @@ final class Outline {
         followed.remove(namespace);
     }
 
-    /** Notes that a service may have changed, and says whether it did so in more than its instances. */
-    boolean changed(Place place) {
-        Map<String, Long> known = followed.get(place.namespace());
+    /**
+     * Notes that a service may have changed, and says whether it did so in more than its instances.
+     *
+     * @param steered whether its policy has
+     */
+    boolean changed(Place place, boolean steered) {
+        Set<String> known = followed.get(place.namespace());
         if (known == null) {
             return false;
         }
-        long policy = policy(place.namespace(), place.service());
-        boolean isThere = policy != NO_POLICY || services.service(place.namespace(), place.service()) != null;
-        Long before = isThere ? known.put(place.service(), policy) : known.remove(place.service());
-        if (Objects.equals(before, isThere ? policy : null)) {
+        boolean isThere = services.service(place.namespace(), place.service()) != null;
+        boolean cameOrWent = isThere ? known.add(place.service()) : known.remove(place.service());
+        if (!cameOrWent && !steered) {
             return false;
         }
         rise(place.namespace());
         return true;
-    }
-
-    private long policy(String namespace, String service) {
-        TrafficVersion policy = policies.policy(namespace, service);
-        return policy == null ? NO_POLICY : policy.getRevision();
     }
 
     /** Anything may have changed. */
@@ -88,10 +84,10 @@ final class Outline {
     }
 
     /** Names of the clusters that calls of a service may go to. */
-    Set<String> clusters(ResourceName name) {
+    Set<String> clusters(ResourceName name, Instance client) {
         Set<String> clusters = new TreeSet<>();
         clusters.add(name.target("", ""));
-        TrafficVersion version = policies.policy(name.namespace(), name.service());
+        TrafficVersion version = policies.policyFor(client, name.namespace(), name.service());
         TrafficPolicy policy = version == null ? TrafficPolicy.getDefaultInstance() : version.getPolicy();
         for (TrafficRoute route : policy.getRoutesList()) {
             for (TrafficTarget target : route.getTargetsList()) {

@@ -30,7 +30,10 @@ final class Proxies implements KnownServices.Changes, TrafficPolicies.Listener {
     private final SerialTask notifier;
     private final Map<Place, Set<Follower>> followers = new ConcurrentHashMap<>();
     private final Set<ProxyStream<?, ?>> all = ConcurrentHashMap.newKeySet();
-    private final Set<Place> changed = ConcurrentHashMap.newKeySet();
+
+    /** What has changed, and whether its policy has. */
+    private final Map<Place, Boolean> changed = new ConcurrentHashMap<>();
+
     private final AtomicLong resources = new AtomicLong();
     private final long most;
     private volatile boolean allChanged;
@@ -49,13 +52,22 @@ final class Proxies implements KnownServices.Changes, TrafficPolicies.Listener {
 
     @Override
     public void changed(String namespace, Set<String> services) {
-        services.forEach(service -> changed(namespace, service));
+        services.forEach(service -> changed(new Place(namespace, service)));
     }
 
     @Override
     public void changed(String namespace, String service) {
+        note(new Place(namespace, service), true);
+    }
+
+    /** Something other than a policy has changed there. */
+    void changed(Place place) {
+        note(place, false);
+    }
+
+    private void note(Place place, boolean steered) {
         if (!all.isEmpty()) {
-            changed.add(new Place(namespace, service));
+            changed.merge(place, steered, Boolean::logicalOr);
             notifier.schedule();
         }
     }
@@ -74,11 +86,11 @@ final class Proxies implements KnownServices.Changes, TrafficPolicies.Listener {
             outline.replaced();
             all.forEach(ProxyStream::allChanged);
         }
-        for (Place place : List.copyOf(changed)) {
+        for (Place place : List.copyOf(changed.keySet())) {
             // Before telling, so that what changes afterwards is told again.
-            changed.remove(place);
+            boolean steered = Boolean.TRUE.equals(changed.remove(place));
             followers.getOrDefault(place, Set.of()).forEach(Follower::changed);
-            if (outline.changed(place)) {
+            if (outline.changed(place, steered)) {
                 followers
                         .getOrDefault(new Place(place.namespace(), ""), Set.of())
                         .forEach(Follower::changed);

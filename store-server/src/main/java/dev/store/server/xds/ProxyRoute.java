@@ -47,8 +47,9 @@ final class ProxyRoute {
         String path = route.getRewrite().getPath();
         if (!path.isEmpty()) {
             if (match.getPathSpecifierCase() == RouteMatch.PathSpecifierCase.SAFE_REGEX) {
-                action.setRegexRewrite(
-                        RegexMatchAndSubstitute.newBuilder().setPattern(whole()).setSubstitution(path));
+                action.setRegexRewrite(RegexMatchAndSubstitute.newBuilder()
+                        .setPattern(whole())
+                        .setSubstitution(path.replace("\\", "\\\\")));
             } else {
                 // Of a whole path that matched it replaces all.
                 action.setPrefixRewrite(path);
@@ -82,9 +83,15 @@ final class ProxyRoute {
         // In order, so that equal routes have equal bytes.
         new TreeMap<>(headers)
                 .forEach((name, value) -> to.add(HeaderValueOption.newBuilder()
-                        .setHeader(HeaderValue.newBuilder().setKey(name).setValue(value))
+                        .setHeader(HeaderValue.newBuilder().setKey(name).setValue(literal(value)))
+                        .setKeepEmptyValue(true)
                         .setAppendAction(action)
                         .build()));
+    }
+
+    /** Envoy reads {@code %NAME%} as an order to fill something in, even from its environment. */
+    private static String literal(String value) {
+        return value.replace("%", "%%");
     }
 
     private static RedirectAction redirect(TrafficRedirect redirect) {

@@ -11,10 +11,10 @@ import dev.store.raft.access.Demand;
 import dev.store.raft.access.NameSpan;
 import dev.store.server.edge.RequestStream;
 import dev.store.server.edge.Unread;
+import dev.store.server.gray.Instance;
 import dev.store.server.xds.ResourceName.Place;
 import dev.store.server.xds.v3.Node;
 import io.grpc.stub.ServerCallStreamObserver;
-import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -45,9 +45,11 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
 
     // Only touched by the pump.
     private final Map<ResourceKind, Exchange> exchanges = new EnumMap<>(ResourceKind.class);
+    private final UpdateOrder order = new UpdateOrder(exchanges);
     private final Set<String> obsolete = new HashSet<>();
     private @Nullable Viewer viewer;
     private @Nullable Scope scope;
+    private Instance client = Instance.NOBODY;
 
     private volatile XdsClient about = XdsClient.getDefaultInstance();
     private CompletableFuture<Long> fresh = new CompletableFuture<>();
@@ -149,6 +151,7 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
             return;
         }
         String namespace = caller.in(Viewer.said(node, "namespace")).namespace();
+        client = Viewer.instance(node, caller.address());
         viewer = Viewer.of(node, namespace, parts.secrets().has(caller));
         scope = viewer.isProxy() ? Scope.of(node, viewer, caller.principal()) : null;
         about = Viewer.describe(node, namespace).toBuilder()
@@ -239,7 +242,7 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
         Exchange clusters = exchanges.get(ResourceKind.CLUSTER);
         Scope of = scope;
         if (of != null && clusters != null && clusters.isAll()) {
-            Set<String> wanted = parts.resources().clusters(of, this::isReadable);
+            Set<String> wanted = parts.resources().clusters(of, client, this::isReadable);
             obsolete.clear();
             obsolete.addAll(clusters.subscription().names());
             obsolete.removeAll(wanted);
@@ -254,6 +257,11 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
             allChanged = false;
             namespaceChanged = false;
             findClusters();
+            Exchange routes = exchanges.get(ResourceKind.ROUTES);
+            if (routes != null) {
+                // Their own note may come a turn later, when the old clusters would be gone.
+                routes.subscription().allChanged();
+            }
         }
         if (all) {
             exchanges.values().forEach(exchange -> exchange.subscription().allChanged());
@@ -267,9 +275,8 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
 
     private void write() {
         writeAll();
-        Exchange routes = exchanges.get(ResourceKind.ROUTES);
         Exchange clusters = exchanges.get(ResourceKind.CLUSTER);
-        if (!obsolete.isEmpty() && clusters != null && (routes == null || routes.isSettled())) {
+        if (!obsolete.isEmpty() && clusters != null && order.hasNewestRoutes()) {
             obsolete.forEach(name -> {
                 Followed gone = leave(clusters, name);
                 if (gone != null) {
@@ -283,45 +290,77 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
 
     private void writeAll() {
         for (Exchange exchange : exchanges.values()) {
-            while (isWritable() && !waitsForClusters(exchange)) {
-                // Looked up before the resources, so that they show at least as much.
-                A answer = next(exchange, parts.shown().reached());
-                if (answer == null) {
-                    break;
-                }
-                call().onNext(answer);
+            if (exchange.kind() == ResourceKind.ROUTES
+                    && exchange.subscription().isDue()
+                    && !order.waitsForClusters(exchange)) {
+                // Routes are made of policies as they are now, which may be newer than what was noted.
+                findClusters();
+                write(exchanges.get(ResourceKind.CLUSTER));
+            }
+            write(exchange);
+        }
+    }
+
+    private void write(@Nullable Exchange exchange) {
+        while (exchange != null && isWritable() && !order.waitsForClusters(exchange)) {
+            // Looked up before the resources, so that they show at least as much.
+            A answer = next(exchange, parts.shown().reached());
+            if (answer == null) {
+                break;
+            }
+            call().onNext(answer);
+        }
+    }
+
+    /**
+     * What is to be sent of a kind; null if there is nothing.
+     *
+     * @param whole whether the client takes what is missing for deleted
+     */
+    protected final Subscription.@Nullable Update update(Exchange exchange, boolean whole) {
+        Subscription.Update update = exchange.subscription().next(whole, item -> resource(exchange.kind(), item));
+        if (update != null && exchange.kind() == ResourceKind.CLUSTER && viewer().isProxy()) {
+            order.repeatEndpoints(update.changed());
+        }
+        return update;
+    }
+
+    /** The client says that it has a resource in this version, from another stream. */
+    protected final void has(Exchange exchange, String name, String version) {
+        if (exchange.kind() == ResourceKind.CLUSTER
+                && exchange.isAll()
+                && !exchange.subscription().names().contains(name)) {
+            follow(exchange, name);
+            if (exchange.subscription().names().contains(name)) {
+                obsolete.add(name);
             }
         }
-    }
-
-    /** A proxy has no use for routes to clusters whose endpoints it does not know yet: it would refuse the calls. */
-    private boolean waitsForClusters(Exchange exchange) {
-        Exchange clusters = exchanges.get(ResourceKind.CLUSTER);
-        if (exchange.kind() != ResourceKind.ROUTES || clusters == null || !clusters.isAll()) {
-            return false;
+        // A cluster that changed at the end of the other stream, or at the start of this one, waits for its endpoints.
+        boolean awaited = exchange.kind() == ResourceKind.ENDPOINTS && order.followsAllClusters();
+        if (!awaited || isDropped(name(exchange.kind(), name))) {
+            exchange.subscription().has(name, version);
         }
-        Exchange endpoints = exchanges.get(ResourceKind.ENDPOINTS);
-        boolean asked = !clusters.refusal().isEmpty()
-                || (endpoints == null
-                        ? clusters.subscription().size() == 0
-                        : clusters.subscription().names().stream().allMatch(name -> isAsked(endpoints, name)));
-        return !clusters.isSettled() || !asked || (endpoints != null && !endpoints.isSettled());
-    }
-
-    private static boolean isAsked(Exchange endpoints, String cluster) {
-        Collection<String> names = endpoints.subscription().names();
-        return names.contains(cluster) || names.contains(ResourceName.encrypted(cluster));
     }
 
     /** A resource as this client sees it now; null while it is not ready. */
-    protected final @Nullable Shape resource(ResourceKind kind, ResourceName name) {
+    private @Nullable Shape resource(ResourceKind kind, Followed item) {
+        ResourceName name = item.name();
+        if (item.sent() != null && isDropped(name)) {
+            // Calls still go there until the client has the routes of the policy that dropped the subset.
+            return item.sent();
+        }
         if (kind == ResourceKind.SECRET) {
             return parts.secrets().get(name.written(), caller);
         }
         Scope of = scope;
         return of != null && name.service().isEmpty()
-                ? parts.resources().outbound(kind, of, this::isReadable)
-                : parts.resources().get(kind, name, viewer(), isReadable(name));
+                ? parts.resources().outbound(kind, of, client, this::isReadable)
+                : parts.resources().get(kind, name, viewer(), client, isReadable(name));
+    }
+
+    /** Whether a name is that of a subset which its policy has no more. */
+    private boolean isDropped(@Nullable ResourceName name) {
+        return name != null && parts.resources().lacksSubset(name, client) && isReadable(name);
     }
 
     private boolean isReadable(ResourceName name) {

@@ -16,7 +16,7 @@ import dev.store.server.xds.v3.HttpProtocolOptions;
 import dev.store.server.xds.v3.LeastRequest;
 import dev.store.server.xds.v3.Listener;
 import dev.store.server.xds.v3.LocalRateLimit;
-import dev.store.server.xds.v3.Maglev;
+import dev.store.server.xds.v3.PreviousHostsPredicate;
 import dev.store.server.xds.v3.Random;
 import dev.store.server.xds.v3.RingHash;
 import dev.store.server.xds.v3.RoundRobin;
@@ -41,6 +41,7 @@ final class ResourceText {
                             HttpConnectionManager.getDescriptor(),
                             HttpProtocolOptions.getDescriptor(),
                             Router.getDescriptor(),
+                            PreviousHostsPredicate.getDescriptor(),
                             HTTPFault.getDescriptor(),
                             LocalRateLimit.getDescriptor(),
                             UpstreamTlsContext.getDescriptor(),
@@ -49,7 +50,6 @@ final class ResourceText {
                             LeastRequest.getDescriptor(),
                             Random.getDescriptor(),
                             RingHash.getDescriptor(),
-                            Maglev.getDescriptor(),
                             WrrLocality.getDescriptor(),
                             ClientSideWeightedRoundRobin.getDescriptor(),
                             DoubleValue.getDescriptor()))

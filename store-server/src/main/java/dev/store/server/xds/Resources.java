@@ -1,8 +1,10 @@
 package dev.store.server.xds;
 
 import com.google.protobuf.Message;
+import dev.store.api.traffic.TrafficShares;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficVersion;
+import dev.store.server.gray.Instance;
 import dev.store.server.records.KnownService;
 import dev.store.server.records.KnownServices;
 import dev.store.server.steering.TrafficPolicies;
@@ -10,6 +12,8 @@ import dev.store.server.xds.ResourceName.Place;
 import dev.store.server.xds.Shape.Origin;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,8 +26,13 @@ import org.jspecify.annotations.Nullable;
  * that see a service alike share its bytes, and what nobody uses takes no memory.
  */
 final class Resources {
-    /** @param by who sees it so */
-    private record Key(ResourceKind kind, String name, Object by, boolean known) {}
+    /**
+     * What those have in common who share a resource.
+     *
+     * @param by who sees it so
+     * @param policies revisions of the policies that it shows, as far as gray releases can make them differ
+     */
+    private record Key(ResourceKind kind, String name, Object by, boolean known, List<Long> policies) {}
 
     /** Lets go of a shape that nobody uses any more, and says which it was. */
     private static final class Held extends WeakReference<Shape> {
@@ -60,40 +69,80 @@ final class Resources {
      * A resource as a client sees it. There is one for each name: a service that is not known looks like one without instances, since
      * clients wait long for what they are not answered.
      *
+     * @param client for gray releases
      * @param known whether the client may know of the service
      * @return null if it is not ready yet: those who follow it are told when it is
      */
     @Nullable
-    Shape get(ResourceKind kind, ResourceName name, Viewer viewer, boolean known) {
+    Shape get(ResourceKind kind, ResourceName name, Viewer viewer, Instance client, boolean known) {
         // Places decide about endpoints only.
         Viewer by = kind == ResourceKind.ENDPOINTS ? viewer : viewer.anywhere();
         if (known && kind == ResourceKind.ENDPOINTS && !addressed(name)) {
             return null;
         }
+        KnownService service = known ? services.service(name.namespace(), name.service()) : null;
+        TrafficVersion own = orNone(known ? policies.policyFor(client, name.namespace(), name.service()) : null);
+        TrafficVersion definer = known && !name.definer().equals(name.service()) ? definer(name, client) : own;
+        Origin origin = !known || (kind == ResourceKind.LISTENER && !name.isServer())
+                ? Origin.NONE
+                : new Origin(
+                        service == null ? 0 : service.revision(),
+                        own.getRevision(),
+                        definer.getRevision(),
+                        kind == ResourceKind.ENDPOINTS ? addresses.changes() : 0);
         return shared(
-                new Key(kind, name.written(), by, known),
-                known ? origin(kind, name) : Origin.NONE,
-                () -> make(kind, name, by, known));
+                new Key(kind, name.written(), by, known, List.of(origin.policy(), origin.definer())),
+                origin,
+                () -> make(kind, name, by, known, new Subject(service, own.getPolicy()), definer.getPolicy()));
+    }
+
+    /** Whether a name is that of a subset which the policy for a client does not have. */
+    boolean lacksSubset(ResourceName name, Instance client) {
+        return !name.subset().isEmpty()
+                && TrafficShares.subset(definer(name, client).getPolicy(), name.subset())
+                        .isEmpty();
+    }
+
+    private TrafficVersion definer(ResourceName name, Instance client) {
+        return orNone(policies.policyFor(client, name.namespace(), name.definer()));
+    }
+
+    private static TrafficVersion orNone(@Nullable TrafficVersion version) {
+        return version == null ? TrafficVersion.getDefaultInstance() : version;
     }
 
     /** The listener of a proxy for all its services, or its routes. */
-    Shape outbound(ResourceKind kind, Scope scope, Predicate<ResourceName> isReadable) {
-        Viewer viewer = scope.viewer();
+    Shape outbound(ResourceKind kind, Scope scope, Instance client, Predicate<ResourceName> isReadable) {
+        if (kind == ResourceKind.LISTENER) {
+            return shared(
+                    new Key(kind, Scope.OUTBOUND, scope, true, List.of()),
+                    Origin.NONE,
+                    () -> OutboundForm.listener(scope));
+        }
+        String namespace = scope.viewer().namespace();
+        // Routes show policies, not instances.
+        Origin origin = new Origin(0, 0, 0, outline.changes(namespace));
+        // Looked at once: routes by a gray version must not be kept for those whom it does not choose.
+        Map<Place, TrafficVersion> chosen = new HashMap<>();
+        policies.grays(namespace).forEach((service, gray) -> {
+            if (gray.rule().chooses(client)) {
+                chosen.put(new Place(namespace, service), gray.version());
+            }
+        });
+        List<Long> revisions = chosen.values().stream()
+                .map(TrafficVersion::getRevision)
+                .sorted()
+                .toList();
         return shared(
-                new Key(kind, Scope.OUTBOUND, scope, true),
-                // Routes show policies, not instances.
-                new Origin(0, 0, 0, kind == ResourceKind.ROUTES ? outline.changes(viewer.namespace()) : 0),
-                () -> kind == ResourceKind.LISTENER
-                        ? OutboundForm.listener(scope)
-                        : OutboundForm.routes(
-                                scope.services(outline, isReadable),
-                                viewer,
-                                name -> subject(name.namespace(), name.service(), true)));
+                new Key(kind, Scope.OUTBOUND, scope, true, revisions),
+                origin,
+                () -> OutboundForm.routes(
+                        scope.services(outline, isReadable), scope.viewer(), name -> subject(name, chosen)));
     }
 
     /** Names of the clusters that a proxy needs for all its services. */
-    Set<String> clusters(Scope scope, Predicate<ResourceName> isReadable) {
-        return scope.clusters(outline, isReadable);
+    Set<String> clusters(Scope scope, Instance client, Predicate<ResourceName> isReadable) {
+        return scope.clusters(outline, client, isReadable);
     }
 
     private Shape shared(Key key, Origin origin, Supplier<Message> resource) {
@@ -124,41 +173,26 @@ final class Resources {
         }
     }
 
-    private Origin origin(ResourceKind kind, ResourceName name) {
-        if (kind == ResourceKind.LISTENER && !name.isServer()) {
-            return Origin.NONE;
-        }
-        KnownService service = services.service(name.namespace(), name.service());
-        return new Origin(
-                service == null ? 0 : service.revision(),
-                revision(name.namespace(), name.service()),
-                name.definer().equals(name.service()) ? 0 : revision(name.namespace(), name.definer()),
-                kind == ResourceKind.ENDPOINTS ? addresses.changes() : 0);
-    }
-
-    private long revision(String namespace, String service) {
-        TrafficVersion policy = policies.policy(namespace, service);
-        return policy == null ? 0 : policy.getRevision();
-    }
-
-    private Message make(ResourceKind kind, ResourceName name, Viewer viewer, boolean known) {
-        Subject subject = subject(name.namespace(), name.service(), known);
+    private Message make(
+            ResourceKind kind,
+            ResourceName name,
+            Viewer viewer,
+            boolean known,
+            Subject subject,
+            TrafficPolicy definer) {
         return switch (kind) {
             case SECRET -> throw new IllegalStateException("secrets are of clients, not of services");
             case LISTENER -> name.isServer() ? InboundForm.of(name, subject, viewer, known) : ListenerForm.of(name);
             case ROUTES -> new RouteForm(name, subject, viewer).configuration();
             case CLUSTER -> ClusterForm.of(name, subject, viewer);
-            case ENDPOINTS ->
-                EndpointForm.of(
-                        name, subject, subject(name.namespace(), name.definer(), known), viewer, addresses::find);
+            case ENDPOINTS -> EndpointForm.of(name, subject, new Subject(null, definer), viewer, addresses::find);
         };
     }
 
-    private Subject subject(String namespace, String service, boolean known) {
-        TrafficVersion policy = known ? policies.policy(namespace, service) : null;
-        return new Subject(
-                known ? services.service(namespace, service) : null,
-                policy == null ? TrafficPolicy.getDefaultInstance() : policy.getPolicy());
+    private Subject subject(ResourceName name, Map<Place, TrafficVersion> chosen) {
+        TrafficVersion policy = chosen.getOrDefault(
+                new Place(name.namespace(), name.service()), orNone(policies.policy(name.namespace(), name.service())));
+        return new Subject(services.service(name.namespace(), name.service()), policy.getPolicy());
     }
 
     /** What a client has may be held here for it alone; the test of it counts them. */

@@ -20,6 +20,7 @@ import dev.store.server.xds.v3.VirtualHost;
 import dev.store.server.xds.v3.WeightedCluster;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Routes: where calls of a service go by its traffic policy. */
@@ -109,7 +110,8 @@ final class RouteForm {
             action.setWeightedClusters(clusters);
         }
         Duration timeout = Durations.fromMillis(rules.getTimeoutMs());
-        if (rules.getTimeoutMs() > 0) {
+        // A proxy would answer this one with 408, as if its caller had been slow.
+        if (rules.getTimeoutMs() > 0 && !viewer.isProxy()) {
             action.setMaxStreamDuration(
                     RouteAction.MaxStreamDuration.newBuilder().setMaxStreamDuration(timeout));
         }
@@ -119,7 +121,8 @@ final class RouteForm {
         if (subject.balancing() == Balancing.BALANCING_CONSISTENT_HASH
                 && !policy.getHashHeader().isEmpty()) {
             action.addHashPolicy(RouteAction.HashPolicy.newBuilder()
-                    .setHeader(RouteAction.HashPolicy.Header.newBuilder().setHeaderName(policy.getHashHeader())));
+                    .setHeader(RouteAction.HashPolicy.Header.newBuilder()
+                            .setHeaderName(policy.getHashHeader().toLowerCase(Locale.ROOT))));
         }
         if (viewer.isProxy()) {
             // Without it a proxy ends calls after some seconds, streams too.

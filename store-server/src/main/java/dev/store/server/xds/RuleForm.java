@@ -1,5 +1,6 @@
 package dev.store.server.xds;
 
+import com.google.protobuf.Any;
 import com.google.protobuf.UInt32Value;
 import com.google.protobuf.util.Durations;
 import dev.store.api.v1.TrafficFault;
@@ -10,12 +11,14 @@ import dev.store.server.xds.v3.FaultDelay;
 import dev.store.server.xds.v3.FractionalPercent;
 import dev.store.server.xds.v3.HTTPFault;
 import dev.store.server.xds.v3.LocalRateLimit;
+import dev.store.server.xds.v3.PreviousHostsPredicate;
 import dev.store.server.xds.v3.RetryPolicy;
 import dev.store.server.xds.v3.RuntimeFractionalPercent;
 import dev.store.server.xds.v3.TokenBucket;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** Retries, faults and rate limits of a route. */
 final class RuleForm {
@@ -33,18 +36,30 @@ final class RuleForm {
     private static final int LONGEST_BACKOFF = 10;
     private static final long SECOND_MS = 1_000;
 
+    /** So often a proxy chooses anew, to find an instance that has not failed the call yet. */
+    private static final int CHOICES = 20;
+
+    /** Envoy refuses all routes for one whose bucket is filled more often. */
+    private static final long SHORTEST_FILL_MS = 50;
+
     private RuleForm() {}
 
     static RetryPolicy retry(TrafficRetry retry, Viewer viewer) {
         Set<String> on = new LinkedHashSet<>();
         RetryPolicy.Builder made = RetryPolicy.newBuilder();
-        for (String reason : retry.getOnCount() == 0 ? ALWAYS : retry.getOnList()) {
+        for (String written : retry.getOnCount() == 0 ? ALWAYS : retry.getOnList()) {
+            // Policies spell statuses as gRPC does, xDS with hyphens.
+            String reason = written.replace('_', '-');
             if (GRPC.contains(reason)) {
                 on.add(reason);
             } else if (!viewer.isProxy()) {
                 if (GONE.contains(reason)) {
                     on.add("unavailable");
                 }
+            } else if (reason.equals("4xx")) {
+                // Envoy has a word for 5xx only.
+                on.add("retriable-status-codes");
+                IntStream.range(400, 500).forEach(made::addRetriableStatusCodes);
             } else if (reason.chars().allMatch(Character::isDigit)) {
                 on.add("retriable-status-codes");
                 made.addRetriableStatusCodes(Integer.parseInt(reason));
@@ -59,6 +74,12 @@ final class RuleForm {
                 .setRetryBackOff(RetryPolicy.RetryBackOff.newBuilder()
                         .setBaseInterval(Durations.fromMillis(first))
                         .setMaxInterval(Durations.fromMillis(Math.max(first, longest))));
+        if (viewer.isProxy()) {
+            made.setHostSelectionRetryMaxAttempts(CHOICES)
+                    .addRetryHostPredicate(RetryPolicy.RetryHostPredicate.newBuilder()
+                            .setName("envoy.retry_host_predicates.previous_hosts")
+                            .setTypedConfig(Any.pack(PreviousHostsPredicate.getDefaultInstance())));
+        }
         if (retry.getPerTryTimeoutMs() > 0) {
             made.setPerTryTimeout(Durations.fromMillis(retry.getPerTryTimeoutMs()));
         }
@@ -83,6 +104,8 @@ final class RuleForm {
     static LocalRateLimit limit(TrafficRateLimit limit) {
         int burst = limit.getBurst() == 0 ? limit.getRequests() : limit.getBurst();
         long per = limit.getPerMs() == 0 ? SECOND_MS : limit.getPerMs();
+        long periods = (SHORTEST_FILL_MS + per - 1) / per;
+        int tokens = (int) Math.min(Integer.MAX_VALUE, periods * limit.getRequests());
         RuntimeFractionalPercent always = RuntimeFractionalPercent.newBuilder()
                 .setDefaultValue(percent(100))
                 .build();
@@ -90,8 +113,8 @@ final class RuleForm {
                 .setStatPrefix("store")
                 .setTokenBucket(TokenBucket.newBuilder()
                         .setMaxTokens(burst)
-                        .setTokensPerFill(UInt32Value.of(limit.getRequests()))
-                        .setFillInterval(Durations.fromMillis(per)))
+                        .setTokensPerFill(UInt32Value.of(tokens))
+                        .setFillInterval(Durations.fromMillis(periods * per)))
                 .setFilterEnabled(always)
                 .setFilterEnforced(always)
                 .build();

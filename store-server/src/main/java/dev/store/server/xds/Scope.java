@@ -1,6 +1,7 @@
 package dev.store.server.xds;
 
 import com.google.protobuf.Value;
+import dev.store.server.gray.Instance;
 import dev.store.server.xds.v3.Node;
 import java.util.Collection;
 import java.util.List;
@@ -20,14 +21,11 @@ record Scope(Viewer viewer, String principal, String listen, List<String> servic
     static final String OUTBOUND = "outbound";
 
     static Scope of(Node node, Viewer viewer, String principal) {
-        String listen = Viewer.said(node, "listen");
-        if (!listen.isEmpty()) {
-            var unused = Bootstrap.endpoint("listen", listen);
-        }
+
         return new Scope(
                 viewer,
                 principal,
-                listen.isEmpty() ? Bootstrap.LISTEN : listen,
+                Bootstrap.listen(Viewer.said(node, "listen")).toString(),
                 node
                         .getMetadata()
                         .getFieldsOrDefault("services", Value.getDefaultInstance())
@@ -58,12 +56,12 @@ record Scope(Viewer viewer, String principal, String listen, List<String> servic
     }
 
     /** Names of the clusters that calls may go to, in order. */
-    Set<String> clusters(Outline outline, Predicate<ResourceName> isReadable) {
+    Set<String> clusters(Outline outline, Instance client, Predicate<ResourceName> isReadable) {
         Set<String> clusters = new TreeSet<>();
         for (String service : services(outline, isReadable)) {
             ResourceName name = ResourceName.parse(service, viewer.namespace());
             if (name != null) {
-                clusters.addAll(outline.clusters(name));
+                clusters.addAll(outline.clusters(name, client));
             }
         }
         return clusters;

@@ -32,9 +32,10 @@ final class Subscription {
      * What is to be sent.
      *
      * @param shapes new or changed ones; all there are if the client is to be told of all
+     * @param changed those of them that are new or changed
      * @param removed names of those that are gone
      */
-    record Update(List<Shape> shapes, List<String> removed) {
+    record Update(List<Shape> shapes, List<Shape> changed, List<String> removed) {
         /** The revision that is shown, where the views had reached one before: they say so a moment after they show it. */
         long revision(long reached) {
             return shapes.stream().mapToLong(shape -> shape.origin().revision()).reduce(reached, Math::max);
@@ -127,6 +128,20 @@ final class Subscription {
         }
     }
 
+    /** Has one sent again if it is followed, changed or not. */
+    void repeat(String name) {
+        Followed item = items.get(name);
+        if (item != null) {
+            item.sent(null);
+            due.add(item);
+        }
+    }
+
+    /** Whether something may have changed that the client was not told yet. */
+    boolean isDue() {
+        return !due.isEmpty();
+    }
+
     /** One may have changed. */
     void changed(Followed item) {
         if (items.get(item.name().written()) == item) {
@@ -146,13 +161,13 @@ final class Subscription {
      * @param resources finds a resource as it is now
      */
     @Nullable
-    Update next(boolean whole, Function<ResourceName, @Nullable Shape> resources) {
+    Update next(boolean whole, Function<Followed, @Nullable Shape> resources) {
         List<Shape> changed = new ArrayList<>();
         int bytes = 0;
         for (Iterator<Followed> items = due.iterator(); items.hasNext() && (whole || bytes <= PART_BYTES); ) {
             Followed item = items.next();
             items.remove();
-            Shape now = resources.apply(item.name());
+            Shape now = resources.apply(item);
             if (now == null) {
                 // Noted again when it is ready.
                 continue;
@@ -171,6 +186,6 @@ final class Subscription {
         owed = false;
         List<String> gone = List.copyOf(removed);
         removed.clear();
-        return new Update(whole ? sent() : changed, gone);
+        return new Update(whole ? sent() : changed, changed, gone);
     }
 }

@@ -3,6 +3,7 @@ package dev.store.server.xds;
 import com.google.protobuf.Any;
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.Message;
+import com.google.protobuf.util.Durations;
 import dev.store.api.v1.Encryption;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.TrafficPolicy;
@@ -10,6 +11,7 @@ import dev.store.server.records.KnownService;
 import dev.store.server.xds.v3.CertificateProviderPluginInstance;
 import dev.store.server.xds.v3.CertificateValidationContext;
 import dev.store.server.xds.v3.CommonTlsContext;
+import dev.store.server.xds.v3.ConfigSource;
 import dev.store.server.xds.v3.DownstreamTlsContext;
 import dev.store.server.xds.v3.SdsSecretConfig;
 import dev.store.server.xds.v3.StringMatcher;
@@ -97,10 +99,10 @@ final class TlsForm {
                                     : SubjectAltNameMatcher.SanType.DNS)
                     .setMatcher(exactly(each)));
         }
-        common.addTlsCertificateSdsSecretConfigs(secret(ProxySecrets.CERTIFICATE))
+        common.addTlsCertificateSdsSecretConfigs(secret(ProxySecrets.CERTIFICATE, viewer))
                 .setCombinedValidationContext(CommonTlsContext.CombinedCertificateValidationContext.newBuilder()
                         .setDefaultValidationContext(valid)
-                        .setValidationContextSdsSecretConfig(secret(ProxySecrets.AUTHORITIES)));
+                        .setValidationContextSdsSecretConfig(secret(ProxySecrets.AUTHORITIES, viewer)));
         if (http2) {
             common.addAlpnProtocols("h2");
         }
@@ -125,11 +127,13 @@ final class TlsForm {
                 .setValidationContext(valid.setCaCertificateProviderInstance(files));
     }
 
-    private static SdsSecretConfig secret(String name) {
-        return SdsSecretConfig.newBuilder()
-                .setName(name)
-                .setSdsConfig(ListenerForm.SAME_STREAM)
-                .build();
+    private static SdsSecretConfig secret(String name, Viewer viewer) {
+        ConfigSource.Builder source = ListenerForm.SAME_STREAM.toBuilder();
+        if (!viewer.certified()) {
+            // Else it waits for 15 s, and with it all other services. It still takes a secret that comes later.
+            source.setInitialFetchTimeout(Durations.fromMillis(1));
+        }
+        return SdsSecretConfig.newBuilder().setName(name).setSdsConfig(source).build();
     }
 
     private static StringMatcher exactly(String name) {

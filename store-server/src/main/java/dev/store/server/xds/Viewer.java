@@ -2,7 +2,9 @@ package dev.store.server.xds;
 
 import com.google.protobuf.Value;
 import dev.store.api.Limits;
+import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.XdsClient;
+import dev.store.server.gray.Instance;
 import dev.store.server.xds.v3.Node;
 import dev.store.server.xds.v3.SemanticVersion;
 
@@ -18,6 +20,9 @@ import dev.store.server.xds.v3.SemanticVersion;
 record Viewer(String namespace, String region, String zone, boolean isProxy, boolean isJava, boolean certified) {
     /** In the metadata of a node: it has a certificate. */
     static final String CERTIFIED = "certified";
+
+    /** In the metadata of a node: what gray releases may choose it by. */
+    static final String LABELS = "labels";
 
     private static final String GRPC = "gRPC";
 
@@ -64,6 +69,17 @@ record Viewer(String namespace, String region, String zone, boolean isProxy, boo
                 .setRegion(shortened(node.getLocality().getRegion()))
                 .setSoftware(shortened((node.getUserAgentName() + " " + version).strip()))
                 .build();
+    }
+
+    /** A client as gray releases see it. */
+    static Instance instance(Node node, String address) {
+        ConfigInstance.Builder said = ConfigInstance.newBuilder().setId(shortened(node.getId()));
+        node.getMetadata()
+                .getFieldsOrDefault(LABELS, Value.getDefaultInstance())
+                .getStructValue()
+                .getFieldsMap()
+                .forEach((name, value) -> said.putLabels(name, value.getStringValue()));
+        return Instance.calling(said.build(), address);
     }
 
     private static String shortened(String text) {

@@ -90,7 +90,7 @@ final class WholeStream extends ProxyStream<DiscoveryRequest, DiscoveryResponse>
     @Override
     protected @Nullable DiscoveryResponse next(Exchange exchange, long reached) {
         ResourceKind kind = exchange.kind();
-        Subscription.Update update = exchange.subscription().next(kind.isWhole(), name -> resource(kind, name));
+        Subscription.Update update = update(exchange, kind.isWhole());
         if (update == null) {
             return null;
         }

@@ -1,6 +1,7 @@
 package dev.store.server.xds;
 
 import dev.store.api.error.StoreException;
+import dev.store.raft.access.AccessTable;
 import dev.store.server.edge.NameLookups;
 import dev.store.server.face.Core;
 import dev.store.server.face.Face;
@@ -13,11 +14,13 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** The control plane of proxies and gRPC applications. */
 public final class XdsFace implements Face {
     private static final Duration LOOK_UP_AGAIN = Duration.ofSeconds(30);
+    private static final Duration LOOK_AT_RIGHTS = Duration.ofMillis(500);
 
     private final KnownServices services;
     private final TrafficPolicies policies;
@@ -41,12 +44,12 @@ public final class XdsFace implements Face {
     public void open(Core core, Ports ports) {
         services.follow(proxies);
         policies.listen(proxies);
-        HostAddresses addresses =
-                new HostAddresses(names, place -> proxies.changed(place.namespace(), place.service()));
+        HostAddresses addresses = new HostAddresses(names, proxies::changed);
         core.threads().every(LOOK_UP_AGAIN, "addresses", () -> addresses.refresh(proxies::isFollowed));
+        followRights(core);
         HandedCertificates handed = HandedCertificates.open(core.settings().tls());
         if (handed != null) {
-            handed.follow(() -> proxies.changed(ResourceName.SECRETS.namespace(), ResourceName.SECRETS.service()));
+            handed.follow(() -> proxies.changed(ResourceName.SECRETS));
             certificates = handed;
         }
         XdsParts parts = new XdsParts(
@@ -66,6 +69,17 @@ public final class XdsFace implements Face {
                 .add(reports)
                 .add(new XdsService(clients, survey, core.gate(), core.headers(), core.replica()))
                 .addInternal(clients);
+    }
+
+    /** What a client is shown depends on its rights, and those change without a word from the services. */
+    private void followRights(Core core) {
+        AtomicReference<AccessTable> seen = new AtomicReference<>(core.gate().table());
+        core.threads().every(LOOK_AT_RIGHTS, "rights of proxies", () -> {
+            AccessTable now = core.gate().table();
+            if (seen.getAndSet(now) != now) {
+                proxies.replaced();
+            }
+        });
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.store.api.v1.ConfigGrayRule;
 import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.configuration.DeliveryPlan.Occasion;
+import dev.store.server.gray.Instance;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -38,7 +39,7 @@ class DeliveryPlanTest {
                         ? null
                         : ConfigGrayRecord.newBuilder().setVersion(gray).build(),
                 gray == 0 ? 0 : 1,
-                gray == 0 ? null : new GrayRule(ENTRY, rule),
+                gray == 0 ? null : ENTRY.grayRule(rule),
                 1);
     }
 

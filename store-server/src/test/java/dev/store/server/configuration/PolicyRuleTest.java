@@ -122,6 +122,10 @@ class PolicyRuleTest {
                 "{routes: [{match: {pathRegex: '/a('}}]} | routes[0].matches[0].pathRegex: \"/a(\": missing closing ) (expected: an expression of RE2)",
                 "{routes: [{}, {match: {path: /pay}}]} | routes[1]: no call comes here, route routes[0] before takes them all (expected: the narrower route first)",
                 "{routes: [{match: {headers: {name: x, exact: y}}}]} | routes[0].matches[0].headers: a name among names (expected: a list, each item with a dash: - name: x)",
+                "{routes: [{requestHeaders: {set: {Host: a}}}]} | routes[0].requestHeaders.set: \"Host\" (expected: … rewrite.host changes the host)",
+                "{routes: [{redirect: {host: 'https://a'}}]} | routes[0].redirect.host: \"https://a\" (expected: a host such as … api:8080)",
+                "{routes: [{rewrite: {host: a/b}}]} | routes[0].rewrite.host: \"a/b\" (expected: a host such as … api:8080)",
+                "{routes: [{redirect: {path: /a b}}]} | routes[0].redirect.path: \"/a b\" (expected: %20 for a space)",
                 "{balancing: round-robbin} | balancing: \"round-robbin\" (expected: … did you mean round-robin?)",
                 "{timeout: 1s, timeout_ms: 2s} | timeout: stands twice (expected: once)",
                 "[] | a list (expected: fields such as routes, timeout, balancing)"

@@ -27,7 +27,7 @@ class AdsServiceTest extends OneNode {
                                 .setService(service)
                                 .setNode("n")
                                 .setId(id)
-                                .setAddress("10.0.0.1")
+                                .setAddress("127.0.0." + id)
                                 .addPorts(Port.newBuilder().setNumber(80)))
                         .build())
                 .getHeader()

@@ -49,8 +49,9 @@ class AllServicesTest extends OneNode {
                                 .setService(service)
                                 .setNode("n")
                                 .setId(id)
-                                .setAddress("10.0.0.1")
-                                .addPorts(Port.newBuilder().setNumber(80)))
+                                .setVersion(id)
+                                .setAddress("127.0.0.1")
+                                .addPorts(Port.newBuilder().setNumber(8000 + Integer.parseInt(id))))
                         .build());
     }
 
@@ -168,5 +169,56 @@ class AllServicesTest extends OneNode {
         register("front", "3");
         assertThat(names(next(ResourceKind.ENDPOINTS))).containsExactly("front");
         assertThat(envoy.hasAnswer()).isFalse();
+    }
+
+    /** Has the proxy know all, and then a service with two versions that no other test knows. */
+    private void ownService() throws InterruptedException {
+        assertThat(clustersAndRoutes()).doesNotContain(name());
+        register(name(), "1");
+        next(ResourceKind.CLUSTER);
+        next(ResourceKind.ENDPOINTS);
+        next(ResourceKind.ROUTES);
+        register(name(), "2");
+        next(ResourceKind.ENDPOINTS);
+    }
+
+    @Test
+    void aChangedClusterIsFollowedByItsEndpointsThoughTheyAreTheSame() throws Exception {
+        ownService();
+
+        steer(name(), "breaker: {maxRequests: 3}");
+
+        assertThat(names(next(ResourceKind.CLUSTER))).containsExactly(name());
+        assertThat(names(next(ResourceKind.ENDPOINTS))).containsExactly(name());
+    }
+
+    @Test
+    void aSubsetKeepsItsClusterAndEndpointsUntilTheProxyHasRoutesWithoutIt() throws Exception {
+        ownService();
+        steer(name(), "{subsets: {old: {version: 1}}, routes: [{target: {subset: old}}]}");
+        next(ResourceKind.CLUSTER);
+        next(ResourceKind.ENDPOINTS);
+        next(ResourceKind.ROUTES);
+
+        steer(name(), "{subsets: {new: {version: 2}}, routes: [{target: {subset: new}}]}");
+
+        assertThat(next(ResourceKind.CLUSTER).getRemovedResourcesList()).isEmpty();
+        assertThat(names(next(ResourceKind.ENDPOINTS))).containsExactly(name() + "#new");
+        next(ResourceKind.ROUTES);
+        assertThat(next(ResourceKind.CLUSTER).getRemovedResourcesList()).containsExactly(name() + "#old");
+    }
+
+    @Test
+    void aProxyThatComesBackIsToldWhichClustersHaveGoneMeanwhile() throws Exception {
+        envoy.leave();
+        envoy = ScriptedClient.delta(node().channel());
+        envoy.send(ask(ResourceKind.CLUSTER)
+                .setNode(Node.newBuilder().setId("edge").setUserAgentName("envoy"))
+                .putInitialResourceVersions("front#gone", "1")
+                .build());
+
+        acknowledge(envoy.next());
+
+        assertThat(envoy.next().getRemovedResourcesList()).containsExactly("front#gone");
     }
 }

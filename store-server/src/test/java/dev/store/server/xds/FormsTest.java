@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.Message;
+import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.JsonFormat;
 import dev.store.api.v1.Balancing;
 import dev.store.api.v1.HealthStatus;
@@ -12,11 +13,13 @@ import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.TrafficPolicy;
+import dev.store.api.v1.TrafficRateLimit;
 import dev.store.server.records.KnownService;
 import dev.store.server.xds.v3.ClusterLoadAssignment;
 import dev.store.server.xds.v3.LocalityLbEndpoints;
 import dev.store.server.xds.v3.Node;
 import dev.store.server.xds.v3.Route;
+import dev.store.server.xds.v3.TokenBucket;
 import dev.store.server.xds.v3.VirtualHost;
 import java.util.List;
 import java.util.Objects;
@@ -169,6 +172,89 @@ class FormsTest {
                 .extracting(place -> place.getLoadBalancingWeight().getValue())
                 .containsExactly(10, 30);
         assertThat(all.getEndpointsList()).extracting(FormsTest::port).containsOnly(90);
+    }
+
+    private static Route route(Viewer viewer, String json) throws Exception {
+        return new RouteForm(name("shop"), new Subject(service(), policy("{routes: [" + json + "]}")), viewer)
+                .routes("shop")
+                .get(0);
+    }
+
+    @Test
+    void statusesAreTriedAgainUnderTheNamesThatClientsKnow() throws Exception {
+        String retry = "{rules: {retry: {attempts: 2, on: [resource_exhausted, deadline_exceeded, '4xx']}}}";
+
+        assertThat(route(GRPC, retry).getRoute().getRetryPolicy().getRetryOn())
+                .isEqualTo("resource-exhausted,deadline-exceeded");
+        assertThat(route(PROXY, retry).getRoute().getRetryPolicy().getRetriableStatusCodesList())
+                .contains(400, 429, 499);
+    }
+
+    @Test
+    void aProxyTriesAgainAtAnotherInstance() throws Exception {
+        Route route = route(PROXY, "{rules: {retry: {attempts: 2}}}");
+
+        assertThat(ResourceText.of(Any.pack(route))).contains("PreviousHostsPredicate");
+    }
+
+    @Test
+    void aProxyBlamesTheInstanceForALateAnswer() throws Exception {
+        assertThat(route(PROXY, "{rules: {timeout_ms: 1000}}").getRoute())
+                .matches(action -> action.getTimeout().getSeconds() == 1 && !action.hasMaxStreamDuration());
+    }
+
+    @Test
+    void valuesOfHeadersAreNoOrdersToAProxy() throws Exception {
+        Route route = route(PROXY, "{request_headers: {set: {a: '%HOSTNAME% 5%'}}}");
+
+        assertThat(route.getRequestHeadersToAdd(0).getHeader().getValue()).isEqualTo("%%HOSTNAME%% 5%%");
+    }
+
+    @Test
+    void aRateOfAFewMillisecondsIsTheSameRateInATimeThatEnvoyTakes() {
+        TokenBucket bucket = RuleForm.limit(TrafficRateLimit.newBuilder()
+                        .setRequests(2)
+                        .setPerMs(20)
+                        .build())
+                .getTokenBucket();
+
+        assertThat(bucket.getTokensPerFill().getValue()).isEqualTo(6);
+        assertThat(Durations.toMillis(bucket.getFillInterval())).isEqualTo(60);
+    }
+
+    @Test
+    void anAddressThatIsRegisteredTwiceIsOneEndpoint() {
+        ClusterLoadAssignment all = endpoints(
+                GRPC, TrafficPolicy.getDefaultInstance(), instance("127.0.0.1", "a", 0), instance("127.0.0.1", "b", 0));
+
+        assertThat(all.getEndpointsList())
+                .flatExtracting(LocalityLbEndpoints::getLbEndpointsList)
+                .hasSize(1);
+    }
+
+    @Test
+    void instancesThatTakeTurnsWeighTheSame() throws Exception {
+        ClusterLoadAssignment all = endpoints(
+                PROXY,
+                policy("{balancing: BALANCING_ROUND_ROBIN}"),
+                instance("127.0.0.1", "a", 10),
+                instance("127.0.0.2", "a", 30));
+
+        assertThat(all.getEndpoints(0).getLbEndpointsList())
+                .extracting(endpoint -> endpoint.getLoadBalancingWeight().getValue())
+                .containsExactly(100, 100);
+    }
+
+    @Test
+    void aPortThatIsOnlyNamedGrpcIsCalledByHttp2() {
+        InstanceState named = InstanceState.newBuilder()
+                .setInstance(Instance.newBuilder()
+                        .addPorts(Port.newBuilder().setName("grpc").setNumber(90)))
+                .build();
+
+        assertThat(ClusterForm.of(name("shop"), new Subject(service(named), TrafficPolicy.getDefaultInstance()), PROXY)
+                        .getTypedExtensionProtocolOptionsCount())
+                .isOne();
     }
 
     private static int port(LocalityLbEndpoints place) {

@@ -11,6 +11,7 @@ import dev.store.server.edge.Gate;
 import dev.store.server.edge.NameLookups;
 import dev.store.server.records.KnownService;
 import dev.store.server.records.KnownServices;
+import dev.store.server.steering.GrayPolicy;
 import dev.store.server.steering.TrafficPolicies;
 import dev.store.server.testing.AnswersTaken;
 import dev.store.server.xds.ResourceName.Place;
@@ -19,6 +20,7 @@ import dev.store.server.xds.v3.DiscoveryResponse;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -142,6 +144,11 @@ final class SmallPlane implements KnownServices, TrafficPolicies, XdsParts.Shown
     @Override
     public NavigableMap<String, TrafficVersion> policies(String namespace) {
         return new TreeMap<>();
+    }
+
+    @Override
+    public Map<String, GrayPolicy> grays(String namespace) {
+        return Map.of();
     }
 
     @Override

@@ -85,7 +85,13 @@ class XdsServiceTest extends OneNode {
                 .merge(file, bootstrap);
 
         assertThat(EnvoyRules.broken(bootstrap.build())).isEmpty();
-        assertThat(file).contains("\"id\" : \"edge-1\"", "/etc/own.pem");
+        assertThat(file)
+                .contains(
+                        "\"id\" : \"edge-1\"",
+                        "/etc/own.pem",
+                        "match_typed_subject_alt_names",
+                        "IP_ADDRESS",
+                        "re2.max_program_size");
     }
 
     private String bootstrap(XdsBootstrapRequest.Builder request) {
@@ -119,6 +125,14 @@ class XdsServiceTest extends OneNode {
                         .setType(XdsClientType.XDS_CLIENT_TYPE_ENVOY)
                         .setAppCaFile("/ca.pem")))
                 .hasMessageContaining("tls.proxy-certificates");
+    }
+
+    @Test
+    void aProxyCannotListenAtAName() {
+        assertThatThrownBy(() -> bootstrap(XdsBootstrapRequest.newBuilder()
+                        .setType(XdsClientType.XDS_CLIENT_TYPE_ENVOY)
+                        .setListen("localhost:80")))
+                .hasMessageContaining("listen: \"localhost:80\" (expected: an IP address");
     }
 
     @Test

@@ -1,5 +1,8 @@
-package dev.store.server.configuration;
+package dev.store.server.gray;
 
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.text.PrintableText;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
@@ -10,8 +13,9 @@ import java.net.UnknownHostException;
  * @param bits how many bits all addresses of the range share
  */
 @SuppressWarnings("ArrayRecordComponent") // Compared nowhere, never handed out.
-record AddressRange(byte[] network, int bits) {
-    static AddressRange parse(String cidr) {
+public record AddressRange(byte[] network, int bits) {
+    /** Reads a range, or a single address. */
+    public static AddressRange parse(String cidr) {
         int slash = cidr.indexOf('/');
         byte[] network = address("rule.cidrs", slash < 0 ? cidr : cidr.substring(0, slash));
         int bits = 8 * network.length;
@@ -23,7 +27,7 @@ record AddressRange(byte[] network, int bits) {
             }
         }
         if (bits < 0 || bits > 8 * network.length) {
-            throw ConfigRequests.invalid(
+            throw invalid(
                     "rule.cidrs",
                     cidr,
                     "an address, '/' and 0 to " + 8 * network.length + " bits, such as 10.1.0.0/16");
@@ -32,7 +36,7 @@ record AddressRange(byte[] network, int bits) {
     }
 
     /** The bytes of a literal address; names are not resolved. */
-    static byte[] address(String field, String literal) {
+    public static byte[] address(String field, String literal) {
         boolean possible = !literal.isEmpty() && literal.length() <= 45;
         boolean colon = literal.indexOf(':') >= 0;
         for (int i = 0; possible && i < literal.length(); i++) {
@@ -48,7 +52,7 @@ record AddressRange(byte[] network, int bits) {
                 // Said below.
             }
         }
-        throw ConfigRequests.invalid(field, literal, "an IP address");
+        throw invalid(field, literal, "an IP address");
     }
 
     boolean contains(byte[] address) {
@@ -63,5 +67,10 @@ record AddressRange(byte[] network, int bits) {
             }
         }
         return true;
+    }
+
+    private static StoreException invalid(String field, String value, String expected) {
+        return new StoreException(
+                ErrorCode.INVALID_ARGUMENT, field + ": " + PrintableText.of(value) + " (expected: " + expected + ")");
     }
 }

@@ -1,4 +1,4 @@
-package dev.store.server.configuration;
+package dev.store.server.gray;
 
 import dev.store.api.v1.ConfigGrayRule;
 import java.nio.charset.StandardCharsets;
@@ -8,24 +8,25 @@ import java.util.Map;
 import java.util.Set;
 
 /** Decides which instances a gray release chooses: every part of the rule that is set must hold. */
-final class GrayRule {
+public final class GrayRule {
     private final Set<String> instances;
     private final Map<String, String> labels;
     private final List<AddressRange> ranges;
     private final int percent;
     private final String salt;
 
-    /** The rule of a gray release of an entry; it was checked. */
-    GrayRule(EntryName entry, ConfigGrayRule rule) {
+    /** The rule of a gray release of an entry, {@code GROUP/NAME}; it was checked. */
+    public GrayRule(String namespace, String entry, ConfigGrayRule rule) {
         instances = new HashSet<>(rule.getInstancesList());
         labels = Map.copyOf(rule.getLabelsMap());
         ranges = rule.getCidrsList().stream().map(AddressRange::parse).toList();
         percent = rule.getPercent();
         // With the entry in it, so that it is not the same few instances that try out everything.
-        salt = entry.namespace() + "/" + entry + "/";
+        salt = namespace + "/" + entry + "/";
     }
 
-    boolean chooses(Instance instance) {
+    /** Whether an instance gets the gray version. */
+    public boolean chooses(Instance instance) {
         return (instances.isEmpty() || instances.contains(instance.id()))
                 && labels.entrySet().stream().allMatch(wanted -> wanted.getValue()
                         .equals(instance.labels().get(wanted.getKey())))

@@ -1,26 +1,29 @@
-package dev.store.server.configuration;
+package dev.store.server.gray;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.v1.ConfigGrayRule;
+import dev.store.api.v1.ConfigInstance;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class GrayRuleTest {
-    private static final EntryName ENTRY = new EntryName("default", "g", "n");
+    private static final String ENTRY = "g/n";
 
     private static boolean chooses(ConfigGrayRule.Builder rule, Instance instance) {
-        return new GrayRule(ENTRY, rule.build()).chooses(instance);
+        return new GrayRule("default", ENTRY, rule.build()).chooses(instance);
     }
 
     private static Instance at(String address) {
         return new Instance("i", AddressRange.address("address", address), Map.of());
     }
 
-    private static long chosen(EntryName entry, int percent) {
+    private static long chosen(String entry, int percent) {
         GrayRule rule = new GrayRule(
-                entry, ConfigGrayRule.newBuilder().setPercent(percent).build());
+                "default",
+                entry,
+                ConfigGrayRule.newBuilder().setPercent(percent).build());
         return IntStream.range(0, 10_000)
                 .filter(i -> rule.chooses(new Instance("instance-" + i, null, Map.of())))
                 .count();
@@ -30,10 +33,10 @@ class GrayRuleTest {
     void aShareIsChosenAboutAsLargeAsSaidAndAGreaterOneHoldsIt() {
         assertThat(chosen(ENTRY, 100)).isEqualTo(10_000);
         assertThat(chosen(ENTRY, 10)).isBetween(900L, 1_100L);
-        GrayRule ten =
-                new GrayRule(ENTRY, ConfigGrayRule.newBuilder().setPercent(10).build());
-        GrayRule twenty =
-                new GrayRule(ENTRY, ConfigGrayRule.newBuilder().setPercent(20).build());
+        GrayRule ten = new GrayRule(
+                "default", ENTRY, ConfigGrayRule.newBuilder().setPercent(10).build());
+        GrayRule twenty = new GrayRule(
+                "default", ENTRY, ConfigGrayRule.newBuilder().setPercent(20).build());
         for (int i = 0; i < 1_000; i++) {
             Instance instance = new Instance("i" + i, null, Map.of());
             assertThat(!ten.chooses(instance) || twenty.chooses(instance)).isTrue();
@@ -81,5 +84,13 @@ class GrayRuleTest {
     void whoHasNoIdIsNeverChosenByAShare() {
         assertThat(chooses(ConfigGrayRule.newBuilder().setPercent(100), Instance.NOBODY))
                 .isFalse();
+    }
+
+    @Test
+    void whoComesFromALinkLocalAddressIsChosenByIt() {
+        assertThat(chooses(
+                        ConfigGrayRule.newBuilder().addCidrs("fe80::/10"),
+                        Instance.of(ConfigInstance.getDefaultInstance(), "fe80::1%eth0")))
+                .isTrue();
     }
 }
