@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,7 @@ final class IssuerKeys implements JWKSource<SecurityContext> {
 
     private volatile @Nullable JWKSet keys;
     private volatile long readAtNanos;
+    private final AtomicLong changes = new AtomicLong();
 
     /**
      * @param place file or URL
@@ -62,6 +64,11 @@ final class IssuerKeys implements JWKSource<SecurityContext> {
     /** Has them read again if that was long ago. */
     void refresh() {
         readIfOlderThan(keys == null ? LEAST_NANOS : EVERY_NANOS);
+    }
+
+    /** Rises whenever other keys were read. */
+    long changes() {
+        return changes.get();
     }
 
     @Override
@@ -100,7 +107,10 @@ final class IssuerKeys implements JWKSource<SecurityContext> {
             if (keys == null) {
                 LOG.info("keys of the issuer of tokens: {} from {}", usable.size(), place);
             }
-            keys = usable;
+            if (!usable.equals(keys)) {
+                keys = usable;
+                changes.incrementAndGet();
+            }
         } catch (IOException | ParseException | RuntimeException e) {
             LOG.warn(
                     "keys of the issuer of tokens could not be read: access.jwt-keys={} cause={} (expected: a JWKS with"

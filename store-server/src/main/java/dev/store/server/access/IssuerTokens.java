@@ -29,8 +29,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows users by the tokens of another issuer. What was verified is remembered until it expires: a signature takes as long as a
- * hundred lookups.
+ * Knows users by the tokens of another issuer. What was verified is remembered until it expires or the keys change: a signature
+ * takes as long as a hundred lookups.
  */
 final class IssuerTokens implements Gate.Verifier {
     private static final int REMEMBERED = 10_000;
@@ -54,6 +54,7 @@ final class IssuerTokens implements Gate.Verifier {
     private final Supplier<AccessTable> table;
     private final LongSupplier clockMs;
     private final String userClaim;
+    private final IssuerKeys keys;
     private final DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
 
     /** By the hash of the token. Guarded by itself. */
@@ -66,10 +67,11 @@ final class IssuerTokens implements Gate.Verifier {
         }
     };
 
-    private record Verified(String user, long expiresAtMs) {}
+    private record Verified(String user, long expiresAtMs, long keyChanges) {}
 
     IssuerTokens(AccessSettings settings, IssuerKeys keys, Supplier<AccessTable> table, LongSupplier clockMs) {
         this.table = table;
+        this.keys = keys;
         this.clockMs = clockMs;
         this.userClaim = settings.jwtUser();
         processor.setJWSKeySelector(new JWSVerificationKeySelector<>(ALGORITHMS, keys));
@@ -102,7 +104,7 @@ final class IssuerTokens implements Gate.Verifier {
         synchronized (verified) {
             known = verified.get(hash);
         }
-        if (known == null || known.expiresAtMs <= clockMs.getAsLong()) {
+        if (known == null || known.keyChanges != keys.changes() || known.expiresAtMs <= clockMs.getAsLong()) {
             known = check(token);
             synchronized (verified) {
                 verified.put(hash, known);
@@ -115,6 +117,7 @@ final class IssuerTokens implements Gate.Verifier {
     }
 
     private Verified check(String token) {
+        long keyChanges = keys.changes();
         try {
             JWTClaimsSet claims = processor.process(token, null);
             Object user = claims.getClaim(userClaim);
@@ -126,7 +129,8 @@ final class IssuerTokens implements Gate.Verifier {
                     claims.getExpirationTime()
                             .toInstant()
                             .plusSeconds(LEEWAY_SECONDS)
-                            .toEpochMilli());
+                            .toEpochMilli(),
+                    keyChanges);
         } catch (ParseException e) {
             throw refused("it cannot be read", "a signed JWT");
         } catch (BadJOSEException | JOSEException e) {

@@ -157,6 +157,19 @@ class IssuerTokensTest {
     }
 
     @Test
+    void aTokenThatWasBelievedEndsWithTheKeyThatTheIssuerWithdraws() throws Exception {
+        IssuerTokens tokens = tokens(file.toString());
+        String token = token(key, claims -> {});
+        assertThat(tokens.verify(token)).isNotNull();
+
+        Files.writeString(file, new JWKSet(other).toString());
+        nanos.addAndGet(Duration.ofSeconds(11).toNanos());
+        assertThatThrownBy(() -> tokens.verify(token(other, claims -> {}))).hasMessageContaining("being read again");
+
+        assertRefused(tokens, token, "no matching key");
+    }
+
+    @Test
     void keysThatWereReadStayWhileTheFileIsDamaged() throws Exception {
         IssuerTokens tokens = tokens(file.toString());
         Files.writeString(file, "{");
