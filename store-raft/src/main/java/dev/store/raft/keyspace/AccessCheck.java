@@ -121,7 +121,10 @@ final class AccessCheck {
         @Override
         public void attach(long leaseId) {
             LeaseState lease = leases.get(leaseId);
-            if (lease != null && !trust.isLast(leaseId, principal, table)) {
+            if (lease == null) {
+                // The command may grant it, under a number that an earlier lease had.
+                trust.unknown(leaseId);
+            } else if (!trust.isLast(leaseId, principal, table)) {
                 end(leaseId);
                 trust.attaches(leaseId, principal);
             }

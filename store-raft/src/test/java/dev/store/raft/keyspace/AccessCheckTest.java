@@ -145,6 +145,20 @@ class AccessCheckTest {
     }
 
     @Test
+    void aNewLeaseUnderAnOldNumberIsNotTrustedToWhoHadTheOldOne() {
+        apply("alice", grant(6, 60_000));
+        apply("alice", put("app/a", "1", 6));
+        apply("alice", revoke(6));
+
+        Command both = put("secret", "1", 6).toBuilder()
+                .addGrants(grant(6, 60_000).getGrantLease())
+                .build();
+        assertThat(code(apply("root", both))).isEmpty();
+
+        assertThat(code(apply("alice", put("app/b", "1", 6)))).isEqualTo("PERMISSION_DENIED");
+    }
+
+    @Test
     void theAnswerOfAnotherOneIsNotGivenToWhoRepeatsItsNumber() {
         apply("root", Commands.as(9, 1, delete(key("secret"))));
 
