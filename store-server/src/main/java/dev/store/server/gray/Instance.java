@@ -21,7 +21,7 @@ public record Instance(String id, byte @Nullable [] address, Map<String, String>
 
     /** From what it says about itself, and where its connection comes from. */
     public static Instance of(ConfigInstance said, String connectionAddress) {
-        String literal = said.getAddress().isEmpty() ? withoutZone(connectionAddress) : said.getAddress();
+        String literal = said.getAddress().isEmpty() ? connectionAddress : said.getAddress();
         return new Instance(
                 said.getId(),
                 literal.isEmpty() ? null : AddressRange.address("instance.address", literal),
@@ -37,11 +37,5 @@ public record Instance(String id, byte @Nullable [] address, Map<String, String>
                             + Limits.TRAFFIC_CALLER_BYTES + ")");
         }
         return of(said, connectionAddress);
-    }
-
-    /** A link-local address comes with its interface: {@code fe80::1%eth0} (RFC 4007, section 11). */
-    private static String withoutZone(String address) {
-        int zone = address.indexOf('%');
-        return zone < 0 ? address : address.substring(0, zone);
     }
 }

@@ -3,7 +3,6 @@ package dev.store.server.gray;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.v1.ConfigGrayRule;
-import dev.store.api.v1.ConfigInstance;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -84,13 +83,5 @@ class GrayRuleTest {
     void whoHasNoIdIsNeverChosenByAShare() {
         assertThat(chooses(ConfigGrayRule.newBuilder().setPercent(100), Instance.NOBODY))
                 .isFalse();
-    }
-
-    @Test
-    void whoComesFromALinkLocalAddressIsChosenByIt() {
-        assertThat(chooses(
-                        ConfigGrayRule.newBuilder().addCidrs("fe80::/10"),
-                        Instance.of(ConfigInstance.getDefaultInstance(), "fe80::1%eth0")))
-                .isTrue();
     }
 }
