@@ -80,6 +80,10 @@
         <configuration>
           <!-- Most of it is waiting. What the rig makes is named after its process, so that two do not meet. -->
           <forkCount>2</forkCount>
+          <systemPropertyVariables>
+            <!-- Else one could take the port of a node that the other has killed, and is about to start again. -->
+            <jepsen.ports>${surefire.forkNumber}2000-${surefire.forkNumber}9999</jepsen.ports>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>

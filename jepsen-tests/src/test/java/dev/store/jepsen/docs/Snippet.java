@@ -76,6 +76,7 @@ record Snippet(
     Snippet at(int basePort) {
         List<String> moved = lines.stream()
                 .map(text -> text.replace("127.0.0.1:7400", "127.0.0.1:" + basePort))
+                .map(text -> text.replace("-p 7403", "-p " + (basePort + 3)))
                 .toList();
         return new Snippet(page, line, language, notRun, needs, moved);
     }
