@@ -67,6 +67,14 @@ public final class Driver {
         long start = System.nanoTime();
         pause(length);
         Timings.Stretch stretch = timings.cut();
+        // A cold node on a busy machine may need longer for one operation than is measured. That is a low rate, not
+        // none.
+        while (stretch.isEmpty() && System.nanoTime() - start < LAST_ANSWERS.toNanos()) {
+            pause(length);
+            Timings.Stretch more = timings.cut();
+            more.events().add(stretch.events());
+            stretch = more;
+        }
         double seconds = (System.nanoTime() - start) / 1e9;
         Measurement measurement = new Measurement(
                 name,

@@ -54,5 +54,10 @@ public final class Timings {
      * @param events delays of events in nanoseconds
      * @param errors failed operations by code
      */
-    record Stretch(Histogram operations, Histogram events, SortedMap<String, Long> errors) {}
+    record Stretch(Histogram operations, Histogram events, SortedMap<String, Long> errors) {
+        /** Whether no operation has ended in it. */
+        boolean isEmpty() {
+            return operations.getTotalCount() == 0 && errors.isEmpty();
+        }
+    }
 }
