@@ -19,8 +19,6 @@
     <!-- These two go together. -->
     <spring-boot.version>4.2.0</spring-boot.version>
     <spring-cloud.version>2026.0.0</spring-cloud.version>
-    <!-- An application on three nodes; runs on request: `mvn verify -Dstarter.skip=false`. -->
-    <starter.skip>true</starter.skip>
   </properties>
 
   <dependencyManagement>
@@ -100,9 +98,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <skipITs>${starter.skip}</skipITs>
-        </configuration>
       </plugin>
     </plugins>
   </build>

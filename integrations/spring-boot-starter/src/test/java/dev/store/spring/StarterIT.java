@@ -26,7 +26,13 @@ class StarterIT {
     @Test
     void anApplicationIsConfiguredFoundAndKeptUpToDateWhileANodeDies() throws Exception {
         try (LocalCluster cluster = new LocalCluster(folder.resolve("cluster"))) {
-            cluster.run("config", "publish", "spring/application.yml", "limits: {max: 1, currency: EUR}");
+            cluster.run(
+                    "config",
+                    "publish",
+                    "spring/application.yml",
+                    "limits: {max: 1, currency: EUR}",
+                    "--timeout",
+                    "1m");
             cluster.run("config", "publish", "spring/payments-prod.properties", "limits.max=100");
             try (ConfigurableApplicationContext context = start(cluster)) {
                 Payments payments = context.getBean(Payments.class);
@@ -39,7 +45,8 @@ class StarterIT {
                 cluster.run("config", "publish", "spring/payments-prod.properties", "limits.max=200");
                 assertThat(payments.nextMax()).isEqualTo(200);
                 cluster.run("cluster", "kill", "1");
-                cluster.run("config", "publish", "spring/payments-prod.properties", "limits.max=300");
+                cluster.run(
+                        "config", "publish", "spring/payments-prod.properties", "limits.max=300", "--timeout", "1m");
                 assertThat(payments.nextMax()).isEqualTo(300);
 
                 isFound(context);
