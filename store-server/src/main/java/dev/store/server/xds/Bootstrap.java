@@ -13,6 +13,7 @@ import dev.store.raft.ReplicaInfo.MemberAddress;
 import dev.store.server.gray.Instance;
 import dev.store.server.settings.Endpoint;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** The file that a client begins with: where the members are, how they are approached, and what the client is. */
@@ -56,6 +57,8 @@ final class Bootstrap {
                 "");
         if (request.getEndpointsCount() == 0) {
             known.forEach(member -> members.add(endpoint("endpoints", member.clientEndpoint())));
+            // gRPC stays with the first one that answers, which must not be the same for all applications.
+            Collections.rotate(members, request.getNode().hashCode());
         }
         request.getEndpointsList().forEach(text -> members.add(endpoint("endpoints", text)));
     }

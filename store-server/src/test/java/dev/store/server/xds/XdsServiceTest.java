@@ -12,6 +12,7 @@ import dev.store.api.v1.XdsClient;
 import dev.store.api.v1.XdsClientType;
 import dev.store.api.v1.XdsDumpRequest;
 import dev.store.api.v1.XdsGrpc;
+import dev.store.raft.ReplicaInfo.MemberAddress;
 import dev.store.server.testing.OneNode;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.xds.v3.DiscoveryResponse;
@@ -133,6 +134,22 @@ class XdsServiceTest extends OneNode {
                         .setType(XdsClientType.XDS_CLIENT_TYPE_ENVOY)
                         .setListen("localhost:80")))
                 .hasMessageContaining("listen: \"localhost:80\" (expected: an IP address");
+    }
+
+    @Test
+    void applicationsOfDifferentNamesBeginWithDifferentMembers() {
+        List<MemberAddress> members = List.of(
+                new MemberAddress(1, "n1", "127.0.0.1:1", "127.0.0.1:1", false),
+                new MemberAddress(2, "n2", "127.0.0.1:2", "127.0.0.1:2", false));
+
+        assertThat(List.of("shop-1", "shop-2"))
+                .map(node -> XdsBootstrapRequest.newBuilder()
+                        .setType(XdsClientType.XDS_CLIENT_TYPE_GRPC)
+                        .setNode(node)
+                        .build())
+                .map(request -> new Bootstrap(request, "default", members).text())
+                .map(file -> file.indexOf("127.0.0.1:1") < file.indexOf("127.0.0.1:2"))
+                .containsExactlyInAnyOrder(true, false);
     }
 
     @Test
