@@ -18,10 +18,10 @@ final class CalledPort {
      * @return null if there is no such port
      */
     static @Nullable Port of(Instance instance, String name, Viewer viewer, boolean encrypted) {
-        Predicate<Port> best = encrypted
-                ? port -> isEncrypted(port) && isSpoken(kind(port), viewer)
-                : port -> !isEncrypted(port) && isSpoken(kind(port), viewer);
-        List<Predicate<Port>> wishes = List.of(best, port -> isSpoken(kind(port), viewer), port -> true);
+        Predicate<Port> secured = port -> isEncrypted(port) == encrypted;
+        Predicate<Port> spoken = port -> isSpoken(kind(port), viewer);
+        // A port of which nothing is said may be the right one; one that takes only TLS never is for a plain call.
+        List<Predicate<Port>> wishes = List.of(secured.and(spoken), encrypted ? spoken : secured, port -> true);
         for (Predicate<Port> wish : wishes) {
             for (Port port : instance.getPortsList()) {
                 if ((name.isEmpty() || port.getName().equals(name)) && wish.test(port)) {

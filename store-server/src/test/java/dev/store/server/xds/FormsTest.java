@@ -257,6 +257,17 @@ class FormsTest {
                 .isOne();
     }
 
+    @Test
+    void aPortThatIsOnlyNamedGrpcsGetsNoPlainCalls() {
+        Port plain = Port.newBuilder().setNumber(80).build();
+        Port encrypted = Port.newBuilder().setName("grpcs").setNumber(443).build();
+        Instance both =
+                Instance.newBuilder().addPorts(encrypted).addPorts(plain).build();
+
+        assertThat(CalledPort.of(both, "", GRPC, false)).isEqualTo(plain);
+        assertThat(CalledPort.of(both, "", GRPC, true)).isEqualTo(encrypted);
+    }
+
     private static int port(LocalityLbEndpoints place) {
         return place.getLbEndpoints(0)
                 .getEndpoint()
