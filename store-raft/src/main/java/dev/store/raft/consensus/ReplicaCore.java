@@ -32,6 +32,7 @@ import dev.store.raft.v1.CheckpointLeases;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -128,7 +129,8 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         this.raft = new RaftPort(options, raftFolder, appenders, machine, parts.members());
         Duration electionMax = options.timings().electionMax();
         Voters voters = new Voters(raft::division, raft.endpoints());
-        this.readIndex = new ReadIndex(raft.id(), this::lead, voters::standing, timer, replies, electionMax);
+        this.readIndex = new ReadIndex(
+                raft.id(), this::lead, voters::standing, this::commitNothing, timer, replies, electionMax);
         this.commitNotifier = new CommitNotifier(raft::division, leadership, appenders, timer, electionMax);
         this.restored = new RestoredCluster(
                 options, parts.clock(), () -> holder.with(Keyspace::incarnation).clusterId());
@@ -198,7 +200,11 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
 
     /** Writes an entry that changes nothing. */
     private void appendNothing() {
-        var unused = proposer.propose(LeaderLeaseKeeper.JOB
+        var unused = commitNothing();
+    }
+
+    private CompletableFuture<?> commitNothing() {
+        return proposer.propose(LeaderLeaseKeeper.JOB
                 .command()
                 .setCheckpointLeases(CheckpointLeases.getDefaultInstance())
                 .build());

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A follower that asks for its own readers says itself how it stands. With three members that is all the proof that is
  * needed, and it is answered at once. Otherwise as many voters as are needed are asked, those first who answered last;
  * only one round runs at a time, and who comes meanwhile shares the next one.
+ *
+ * <p>Voters answer on their client port, which clients can swamp while the log still gets through. So a round that takes long also
+ * appends an entry: a majority that has taken it was in this term after the readers came.
  */
 public final class ReadIndex {
     /** One that was asked has not answered for so long: all others are asked too, and again after longer. */
@@ -43,9 +46,13 @@ public final class ReadIndex {
     /** A call that is under way for so long does not keep a voter from being asked again. */
     private static final long LOST_AFTER_MS = 250;
 
+    /** No majority has confirmed for so long: the log is tried too. */
+    private static final long BY_LOG_AFTER_MS = 400;
+
     private final String self;
     private final Supplier<@Nullable Lead> lead;
     private final Function<String, CompletableFuture<Standing>> voters;
+    private final Supplier<CompletableFuture<?>> log;
     private final ScheduledExecutorService timer;
     private final Executor replies;
     private final Duration timeout;
@@ -71,17 +78,20 @@ public final class ReadIndex {
     /**
      * @param lead what this member knows as a leader, or null if it does not lead
      * @param voters asks one how it stands; never throws
+     * @param log appends an entry that changes nothing, and completes when that is committed; never throws
      */
     public ReadIndex(
             String self,
             Supplier<@Nullable Lead> lead,
             Function<String, CompletableFuture<Standing>> voters,
+            Supplier<CompletableFuture<?>> log,
             ScheduledExecutorService timer,
             Executor replies,
             Duration electionMax) {
         this.self = self;
         this.lead = lead;
         this.voters = voters;
+        this.log = log;
         this.timer = timer;
         this.replies = replies;
         this.timeout = Duration.ofMillis(Math.max(1_000, 2 * electionMax.toMillis()));
@@ -209,9 +219,24 @@ public final class ReadIndex {
             return null;
         }
         running.confirmed.add(voter);
-        if (!running.proven()) {
-            return running;
+        return running.proven() ? finish(running) : running;
+    }
+
+    /** The entry that was appended for a round is committed. */
+    private void committed(Round running) {
+        Round next = null;
+        synchronized (lock) {
+            Lead now = lead.get();
+            // Else another leader may have committed it.
+            if (round == running && now != null && now.term() == running.lead.term()) {
+                next = finish(running);
+            }
         }
+        ask(next, false);
+    }
+
+    /** Serves the readers of a round that is proven; returns the next one, if any. */
+    private @Nullable Round finish(Round running) {
         round = null;
         complete(running);
         return waiting.isEmpty() ? null : begin();
@@ -227,6 +252,7 @@ public final class ReadIndex {
     private void look() {
         Round slow = null;
         boolean everybody = false;
+        boolean byLog = false;
         synchronized (lock) {
             watched = false;
             Round running = round;
@@ -242,10 +268,16 @@ public final class ReadIndex {
                 running.patienceMs = AGAIN_AFTER_MS;
                 slow = running;
                 everybody = true;
+                byLog = !running.appended && now - running.startedAt > TimeUnit.MILLISECONDS.toNanos(BY_LOG_AFTER_MS);
+                running.appended |= byLog;
             }
             watch();
         }
         ask(slow, everybody);
+        if (byLog && slow != null) {
+            Round running = slow;
+            var unused = log.get().thenRun(() -> committed(running));
+        }
     }
 
     private void complete(Round done) {
@@ -275,6 +307,7 @@ public final class ReadIndex {
         final long startedAt = System.nanoTime();
         long allAskedAt = startedAt;
         long patienceMs = ALL_AFTER_MS;
+        boolean appended;
 
         Round(Lead lead, List<CompletableFuture<Long>> readers) {
             this.lead = lead;

@@ -29,8 +29,9 @@ class ReadIndexTest {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final List<Call> calls = new CopyOnWriteArrayList<>();
     private volatile ReadIndex.@Nullable Lead lead = new ReadIndex.Lead(TERM, 41, THREE);
+    private final List<CompletableFuture<Boolean>> entries = new CopyOnWriteArrayList<>();
     private final ReadIndex readIndex =
-            new ReadIndex("n1", () -> lead, this::ask, timer, Runnable::run, Duration.ofSeconds(1));
+            new ReadIndex("n1", () -> lead, this::ask, this::append, timer, Runnable::run, Duration.ofSeconds(1));
 
     private record Call(String voter, CompletableFuture<Standing> answer) {
         void confirms() {
@@ -42,6 +43,12 @@ class ReadIndexTest {
         Call call = new Call(voter, new CompletableFuture<>());
         calls.add(call);
         return call.answer;
+    }
+
+    private CompletableFuture<?> append() {
+        CompletableFuture<Boolean> committed = new CompletableFuture<>();
+        entries.add(committed);
+        return committed;
     }
 
     private Call call(int number) {
@@ -236,5 +243,29 @@ class ReadIndexTest {
 
         assertThat(readIndex.prove()).isCompletedWithValue(5L);
         assertThat(calls).isEmpty();
+    }
+
+    @Test
+    void whereNoVoterAnswersAnEntryOfTheLogIsProofForThoseWhoCameBeforeIt() {
+        CompletableFuture<Long> before = readIndex.prove();
+        Cluster.await("an entry", () -> !entries.isEmpty());
+        CompletableFuture<Long> after = readIndex.prove();
+        assertThat(before).isNotDone();
+
+        entries.get(0).complete(true);
+
+        assertThat(before.join()).isEqualTo(41);
+        assertThat(after).isNotDone();
+    }
+
+    @Test
+    void anEntryThatIsCommittedInALaterTermProvesNothing() {
+        CompletableFuture<Long> read = readIndex.prove();
+        Cluster.await("an entry", () -> !entries.isEmpty());
+
+        lead = new ReadIndex.Lead(TERM + 2, 50, THREE);
+        entries.get(0).complete(true);
+
+        assertThat(failure(read)).isEqualTo(ErrorCode.NO_LEADER);
     }
 }
