@@ -27,6 +27,7 @@ import dev.store.server.http.HttpBehind;
 import dev.store.server.http.HttpPort;
 import dev.store.server.member.ClusterGuard;
 import dev.store.server.member.GrpcMembers;
+import dev.store.server.member.MemberProof;
 import dev.store.server.member.MemberService;
 import dev.store.server.member.VoucherService;
 import dev.store.server.member.Vouching;
@@ -178,14 +179,16 @@ public final class StoreServer implements AutoCloseable {
                 faces.stream().flatMap(face -> face.views().stream()).toList(),
                 failure -> fatal.fatal("a view in memory failed", failure));
         ReplicaStarter starter = new RatisStarter(fatal, threads.background(), feed);
+        String proof = MemberProof.of(settings.node().data());
         GrpcMembers members = new GrpcMembers(
                 threads.eventLoops(),
-                new ClusterGuard(settings.cluster().id(), settings.node().name()),
+                new ClusterGuard(settings.cluster().id(), settings.node().name(), proof),
                 settings.peer(),
                 tls);
         Replica replica = null;
         try {
             replica = starter.start(settings, members);
+            MemberProof.keep(settings.node().data(), proof);
             return new StoreServer(settings, threads, members, replica, feed, faces);
         } catch (IOException | RuntimeException e) {
             if (replica != null) {

@@ -10,8 +10,6 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 
@@ -25,7 +23,6 @@ public final class ClusterGuard extends CallCredentials implements ServerInterce
 
     static final Metadata.Key<String> MEMBER = Metadata.Key.of("store-member", Metadata.ASCII_STRING_MARSHALLER);
     static final Metadata.Key<String> PROOF = Metadata.Key.of("store-proof", Metadata.ASCII_STRING_MARSHALLER);
-    private static final int PROOF_BYTES = 32;
 
     private final String cluster;
     private final String member;
@@ -33,14 +30,17 @@ public final class ClusterGuard extends CallCredentials implements ServerInterce
 
     /** @param member name of this one */
     public ClusterGuard(UUID cluster, String member) {
-        this.cluster = cluster.toString();
-        this.member = member;
-        byte[] random = new byte[PROOF_BYTES];
-        new SecureRandom().nextBytes(random);
-        this.proof = HexFormat.of().formatHex(random);
+        this(cluster, member, MemberProof.random());
     }
 
-    /** Whether a hash is that of this member's proof, which each process makes for itself. */
+    /** The same with the {@link MemberProof} of a data folder. */
+    public ClusterGuard(UUID cluster, String member, String proof) {
+        this.cluster = cluster.toString();
+        this.member = member;
+        this.proof = proof;
+    }
+
+    /** Whether a hash is that of this member's proof. */
     boolean isOwn(byte[] proofHash) {
         return MessageDigest.isEqual(proofHash, hash(proof));
     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where rights hold without TLS, lets nobody make the calls of members whom no member vouches for: calls of members carry the
  * rights of whomever they name. The member that a caller says to be is asked, at the address that the cluster knows it by,
- * whether the call's proof is its own: once for each process that calls.
+ * whether the call's proof is its own: once for each {@link MemberProof}.
  */
 public final class Vouching implements ServerInterceptor {
     private static final int PATIENCE_SECONDS = 5;
@@ -105,6 +105,6 @@ public final class Vouching implements ServerInterceptor {
         return new StoreException(
                 ErrorCode.UNREACHABLE,
                 "caller: " + (member == null ? "says no name" : "member \"" + member + "\" does not vouch for it")
-                        + " (expected: a member of this cluster)");
+                        + " (expected: a member of this cluster; one that has moved gets in during `store access mode observe`)");
     }
 }

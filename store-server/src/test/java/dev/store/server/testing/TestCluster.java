@@ -126,6 +126,15 @@ public final class TestCluster implements AutoCloseable {
         startNode(node, Map.of("cluster.members", memberList()));
     }
 
+    /** Stops a node, and starts it on its data at other addresses. */
+    public Node move(Node node) throws IOException {
+        node.stop();
+        Node moved = new Node(node.name, freePort(), freePort());
+        nodes.set(nodes.indexOf(node), moved);
+        restart(moved);
+        return moved;
+    }
+
     public List<Node> nodes() {
         return nodes;
     }
