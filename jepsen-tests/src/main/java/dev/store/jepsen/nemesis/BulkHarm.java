@@ -1,6 +1,7 @@
 package dev.store.jepsen.nemesis;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.client.StoreClient;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.Delete;
@@ -14,6 +15,7 @@ import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
 import dev.store.api.v1.TxnRequest;
 import dev.store.jepsen.cluster.Await;
+import dev.store.jepsen.cluster.Fronts;
 import dev.store.jepsen.cluster.NoBiteException;
 import dev.store.jepsen.cluster.NodeClient;
 import dev.store.jepsen.cluster.PreparedState;
@@ -74,7 +76,12 @@ final class BulkHarm {
                         .lease(CALL)
                         .grant(LeaseGrantRequest.newBuilder().setTtlMs(LEASE_MS).build())
                         .getLeaseId()));
-        put(scene, lease);
+        // Beside other workloads the puts take longer than the lease lives.
+        try (Fronts fronts = new Fronts(scene.cluster().nodes());
+                StoreClient owner = fronts.client().build()) {
+            var unused = owner.leases().keepAlive(lease);
+            put(scene, lease);
+        }
         Await.until(Scene.HEAL, "the end of a lease with " + KEYS + " entries", () -> count(scene, PREFIX) == 0);
         return KEYS + " entries ended with their lease";
     }
@@ -91,6 +98,7 @@ final class BulkHarm {
             }
             TxnRequest request = TxnRequest.newBuilder().setTxn(txn).build();
             try {
+
                 Await.until(
                         Scene.HEAL,
                         "entries from " + from,
