@@ -1,6 +1,7 @@
 package dev.store.jepsen.nemesis;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
 import dev.store.api.client.StoreClient;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
@@ -43,7 +44,7 @@ final class BulkHarm {
         String prefix = PreparedState.PREFIX;
         if (count(scene, prefix) == 0) {
             prefix = PREFIX;
-            put(scene, 0);
+            put(scene, KEYS, 0);
         }
         long before = count(scene, prefix);
         DeleteRequest request = DeleteRequest.newBuilder()
@@ -80,14 +81,14 @@ final class BulkHarm {
         try (Fronts fronts = new Fronts(scene.cluster().nodes());
                 StoreClient owner = fronts.client().build()) {
             var unused = owner.leases().keepAlive(lease);
-            put(scene, lease);
+            put(scene, Limits.LEASE_KEYS, lease);
         }
-        Await.until(Scene.HEAL, "the end of a lease with " + KEYS + " entries", () -> count(scene, PREFIX) == 0);
-        return KEYS + " entries ended with their lease";
+        Await.until(Scene.HEAL, "the end of a full lease", () -> count(scene, PREFIX) == 0);
+        return Limits.LEASE_KEYS + " entries ended with their lease";
     }
 
-    private static void put(Scene scene, long lease) {
-        for (int from = 0; from < KEYS; from += A_REQUEST) {
+    private static void put(Scene scene, int keys, long lease) {
+        for (int from = 0; from < keys; from += A_REQUEST) {
             Txn.Builder txn = Txn.newBuilder();
             for (int i = from; i < from + A_REQUEST; i++) {
                 txn.addThen(TxnOp.newBuilder()
