@@ -42,9 +42,9 @@ public record ClusterIncarnation(String clusterId, long firstRevision, long firs
         return row;
     }
 
-    /** A number above those that anything had before which is counted up less than once a second. */
+    /** A number above those that anything had before which takes a revision each time it is counted up. */
     public long firstNumber() {
-        return firstRevision / REVISIONS_A_SECOND;
+        return firstRevision;
     }
 
     /** Whether a lease is from before the restore. */

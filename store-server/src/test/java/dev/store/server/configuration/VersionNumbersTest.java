@@ -28,9 +28,18 @@ class VersionNumbersTest {
         assertThat(next(null, ClusterIncarnation.FIRST)).isEqualTo(1);
         assertThat(next(state(3, 10), ClusterIncarnation.FIRST)).isEqualTo(4);
 
-        assertThat(next(null, RESTORED)).isEqualTo(500);
-        assertThat(next(state(3, 10), RESTORED)).isEqualTo(500);
+        assertThat(next(null, RESTORED)).isEqualTo(50_000_000);
+        assertThat(next(state(3, 10), RESTORED)).isEqualTo(50_000_000);
         assertThat(next(state(500, 50_000_001), RESTORED)).isEqualTo(501);
+    }
+
+    @Test
+    void noNumberComesAgainWhereManyVersionsWereMadeBetweenTwoRestores() {
+        long lost = next(state(3, 10), RESTORED) + 1_000;
+        ClusterIncarnation soonAfter =
+                new ClusterIncarnation("newer", RESTORED.firstRevision() + ClusterIncarnation.REVISIONS_A_SECOND, 7);
+
+        assertThat(next(state(3, 10), soonAfter)).isGreaterThan(lost);
     }
 
     @Test

@@ -82,10 +82,11 @@ public final class RestoredCluster {
     /** Has an entry begin the cluster, unless one that did is applied; a second one does nothing. */
     public void begin(LogBatch.Builder entry) {
         if (!hasBegun()) {
-            long seconds = clock.instant().getEpochSecond() - EPOCH.getEpochSecond();
+            // Not whole seconds: a small backup can be restored twice within one.
+            long millis = clock.millis() - EPOCH.toEpochMilli();
             entry.setIncarnation(Incarnation.newBuilder()
                     .setClusterId(clusterId)
-                    .setRevision(Math.max(0, seconds) * ClusterIncarnation.REVISIONS_A_SECOND)
+                    .setRevision(Math.max(0, millis) * (ClusterIncarnation.REVISIONS_A_SECOND / 1_000))
                     .setLeap(LEAP));
         }
     }
