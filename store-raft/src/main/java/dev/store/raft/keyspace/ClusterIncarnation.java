@@ -42,11 +42,6 @@ public record ClusterIncarnation(String clusterId, long firstRevision, long firs
         return row;
     }
 
-    /** A number above those that anything had before which takes a revision each time it is counted up. */
-    public long firstNumber() {
-        return firstRevision;
-    }
-
     /** Whether a lease is from before the restore. */
     public boolean isOlder(LeaseState lease) {
         // Epochs begin with the place in the log.

@@ -29,7 +29,8 @@ final class VersionNumbers {
     static long next(@Nullable EntryState state, ClusterIncarnation incarnation) {
         long last = state == null ? 0 : state.record().getLastVersion();
         boolean restored = (state == null ? 0 : state.modRevision()) < incarnation.firstRevision();
-        return restored ? Math.max(last + 1, incarnation.firstNumber()) : last + 1;
+        // Each version takes a revision, so no number that was given before is as high as the first revision.
+        return restored ? Math.max(last + 1, incarnation.firstRevision()) : last + 1;
     }
 
     /** The numbers of an entry with that of its next version. */
