@@ -8,7 +8,6 @@ import dev.store.api.v1.LeaseKeepAliveRequest;
 import dev.store.api.v1.LeaseKeepAliveResponse;
 import dev.store.api.v1.LeaseKeepAliveResult;
 import io.grpc.SynchronizationContext;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -41,7 +40,7 @@ final class KeepAlives {
     private final List<Batch> underWay = new ArrayList<>();
     private @Nullable KeepAliveStream stream;
     /** Streams that did not answer in time, and may do so yet. */
-    private final ArrayDeque<KeepAliveStream> slow = new ArrayDeque<>();
+    private final List<KeepAliveStream> slow = new ArrayList<>();
 
     private @Nullable Endpoint failed;
     /** Clients that lose a member together do not all come to the next one together. */
@@ -133,7 +132,8 @@ final class KeepAlives {
         }
         slow.add(hung);
         if (slow.size() >= MEMBERS_IN_TURN) {
-            closeSlow(slow.remove());
+            // Not the first: where all members are slow, its answer is the one that comes in time.
+            closeSlow(slow.remove(1));
         }
         lost(hung, cause);
     }
@@ -282,7 +282,7 @@ final class KeepAlives {
             stream = from;
         } else {
             while (!slow.isEmpty()) {
-                closeSlow(slow.remove());
+                closeSlow(slow.remove(0));
             }
         }
         for (LeaseKeepAliveResult result : response.getResultsList()) {

@@ -73,6 +73,7 @@ final class FakeLeaseService extends LeaseGrpc.LeaseImplBase {
     private final List<LeaseKeepAliveRequest> messages = new ArrayList<>();
     private final Set<StreamObserver<LeaseKeepAliveResponse>> streams = new HashSet<>();
     private int opened;
+    private int answeredLate;
     private boolean silent;
     private Duration lateness = Duration.ZERO;
 
@@ -97,6 +98,10 @@ final class FakeLeaseService extends LeaseGrpc.LeaseImplBase {
 
     synchronized int opened() {
         return opened;
+    }
+
+    synchronized int answeredLate() {
+        return answeredLate;
     }
 
     synchronized int open() {
@@ -193,6 +198,8 @@ final class FakeLeaseService extends LeaseGrpc.LeaseImplBase {
                     synchronized (this) {
                         if (streams.contains(out)) {
                             out.onNext(response);
+                            answeredLate++;
+                            notifyAll();
                         }
                     }
                 });

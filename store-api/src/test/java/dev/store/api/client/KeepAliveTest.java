@@ -137,6 +137,27 @@ class KeepAliveTest {
     }
 
     @Test
+    void theFirstMemberThatWasAskedIsListenedToHoweverManyAreAskedAfterIt() throws Exception {
+        first.late(Duration.ofMillis(4_500));
+        second.silent(true);
+        FakeMember three = FakeMember.start(new FakeStore(), 3, new FakeLeaseService(state).silent(true));
+        FakeMember four = FakeMember.start(new FakeStore(), 4, new FakeLeaseService(state).silent(true));
+        try (StoreClient wide = StoreClient.builder()
+                .endpoints(List.of(one.endpoint(), two.endpoint(), three.endpoint(), four.endpoint()))
+                .inOrder()
+                .build()) {
+            Lease lease = wide.leases().open(Duration.ofSeconds(10)).join();
+
+            first.await(() -> first.answeredLate() > 0);
+
+            assertThat(lease.lost()).isNotDone();
+        } finally {
+            three.close();
+            four.close();
+        }
+    }
+
+    @Test
     void aLeaseThatTheClusterEndedIsLost() throws Exception {
         Lease lease = client.leases().open(Duration.ofSeconds(1)).join();
         state.remove(lease.id());
