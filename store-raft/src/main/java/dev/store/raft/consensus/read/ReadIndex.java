@@ -34,8 +34,9 @@ import org.jspecify.annotations.Nullable;
  * needed, and it is answered at once. Otherwise as many voters as are needed are asked, those first who answered last;
  * only one round runs at a time, and who comes meanwhile shares the next one.
  *
- * <p>Voters answer on their client port, which clients can swamp while the log still gets through. So a round that takes long also
- * appends an entry: a majority that has taken it was in this term after the readers came.
+ * <p>Voters answer on their client port, which clients can swamp while the log still gets through. So while a round takes long,
+ * entries are appended for all who wait: a majority that has taken one was in this term after they came. They wait for it as long
+ * as a write would, so that leases live wherever writes go on.
  */
 public final class ReadIndex {
     /** One that was asked has not answered for so long: all others are asked too, and again after longer. */
@@ -46,7 +47,7 @@ public final class ReadIndex {
     /** A call that is under way for so long does not keep a voter from being asked again. */
     private static final long LOST_AFTER_MS = 250;
 
-    /** No majority has confirmed for so long: the log is tried too. */
+    /** No majority has confirmed for so long: the log is tried too, and again as often for those who have come since. */
     private static final long BY_LOG_AFTER_MS = 400;
 
     private final String self;
@@ -75,10 +76,14 @@ public final class ReadIndex {
 
     private record Asked(Round round, long at) {}
 
+    /** @param behind those who waited for the next round when the entry was appended */
+    private record ByLog(Round round, Set<CompletableFuture<Long>> behind) {}
+
     /**
      * @param lead what this member knows as a leader, or null if it does not lead
      * @param voters asks one how it stands; never throws
-     * @param log appends an entry that changes nothing, and completes when that is committed; never throws
+     * @param log appends an entry that changes nothing, and completes when that is committed, or fails in the end; never
+     *     throws
      */
     public ReadIndex(
             String self,
@@ -222,23 +227,36 @@ public final class ReadIndex {
         return running.proven() ? finish(running) : running;
     }
 
-    /** The entry that was appended for a round is committed. */
-    private void committed(Round running) {
-        Round next = null;
-        synchronized (lock) {
-            Lead now = lead.get();
-            // Else another leader may have committed it.
-            if (round == running && now != null && now.term() == running.lead.term()) {
-                next = finish(running);
+    /** Appends an entry for a round, and for those who wait behind it. */
+    private void proveByLog(ByLog proof) {
+        var unused = log.get().whenComplete((done, failure) -> {
+            Round next = null;
+            synchronized (lock) {
+                proof.round.entries--;
+                Lead now = lead.get();
+                if (now == null || now.term() != proof.round.lead.term()) {
+                    // Another leader may have committed it.
+                    next = round == proof.round ? giveUp("leadership was lost") : null;
+                } else if (failure == null) {
+                    waiting.removeAll(proof.behind);
+                    replies.execute(() -> proof.behind.forEach(reader -> reader.complete(now.committed())));
+                    next = round == proof.round ? finish(proof.round) : null;
+                }
             }
-        }
-        ask(next, false);
+            ask(next, false);
+        });
     }
 
     /** Serves the readers of a round that is proven; returns the next one, if any. */
     private @Nullable Round finish(Round running) {
         round = null;
         complete(running);
+        return waiting.isEmpty() ? null : begin();
+    }
+
+    /** Refuses the readers of the round; returns the next one, if any. */
+    private @Nullable Round giveUp(String reason) {
+        failRound(reason);
         return waiting.isEmpty() ? null : begin();
     }
 
@@ -252,7 +270,7 @@ public final class ReadIndex {
     private void look() {
         Round slow = null;
         boolean everybody = false;
-        boolean byLog = false;
+        ByLog byLog = null;
         synchronized (lock) {
             watched = false;
             Round running = round;
@@ -260,24 +278,33 @@ public final class ReadIndex {
                 return;
             }
             long now = System.nanoTime();
-            if (now - running.startedAt > timeout.toNanos()) {
-                failRound("a majority did not confirm this leader within " + timeout.toMillis() + " ms");
-                slow = waiting.isEmpty() ? null : begin();
+            boolean overdue = now - running.startedAt > timeout.toNanos();
+            if (overdue && running.entries == 0) {
+                slow = giveUp("a majority did not confirm this leader within " + timeout.toMillis() + " ms");
             } else if (now - running.allAskedAt > TimeUnit.MILLISECONDS.toNanos(running.patienceMs)) {
                 running.allAskedAt = now;
                 running.patienceMs = AGAIN_AFTER_MS;
                 slow = running;
                 everybody = true;
-                byLog = !running.appended && now - running.startedAt > TimeUnit.MILLISECONDS.toNanos(BY_LOG_AFTER_MS);
-                running.appended |= byLog;
+                byLog = overdue ? null : nextEntry(running, now);
             }
             watch();
         }
         ask(slow, everybody);
-        if (byLog && slow != null) {
-            Round running = slow;
-            var unused = log.get().thenRun(() -> committed(running));
+        if (byLog != null) {
+            proveByLog(byLog);
         }
+    }
+
+    /** Whom an entry is to be appended for now; called with the lock. */
+    private @Nullable ByLog nextEntry(Round running, long now) {
+        if (now - running.appendedAt <= TimeUnit.MILLISECONDS.toNanos(BY_LOG_AFTER_MS)
+                || (running.entries > 0 && waiting.isEmpty())) {
+            return null;
+        }
+        running.appendedAt = now;
+        running.entries++;
+        return new ByLog(running, Set.copyOf(waiting));
     }
 
     private void complete(Round done) {
@@ -307,7 +334,9 @@ public final class ReadIndex {
         final long startedAt = System.nanoTime();
         long allAskedAt = startedAt;
         long patienceMs = ALL_AFTER_MS;
-        boolean appended;
+        long appendedAt = startedAt;
+        /** Those that were appended for it and are under way. */
+        int entries;
 
         Round(Lead lead, List<CompletableFuture<Long>> readers) {
             this.lead = lead;

@@ -30,6 +30,7 @@ class ReadIndexTest {
     private final List<Call> calls = new CopyOnWriteArrayList<>();
     private volatile ReadIndex.@Nullable Lead lead = new ReadIndex.Lead(TERM, 41, THREE);
     private final List<CompletableFuture<Boolean>> entries = new CopyOnWriteArrayList<>();
+    private volatile boolean logFails;
     private final ReadIndex readIndex =
             new ReadIndex("n1", () -> lead, this::ask, this::append, timer, Runnable::run, Duration.ofSeconds(1));
 
@@ -48,7 +49,9 @@ class ReadIndexTest {
     private CompletableFuture<?> append() {
         CompletableFuture<Boolean> committed = new CompletableFuture<>();
         entries.add(committed);
-        return committed;
+        return logFails
+                ? CompletableFuture.failedFuture(new StoreException(ErrorCode.OUTCOME_UNKNOWN, "late"))
+                : committed;
     }
 
     private Call call(int number) {
@@ -221,6 +224,8 @@ class ReadIndexTest {
 
     @Test
     void withoutAMajorityReadersAreRefusedInTheEnd() {
+        logFails = true;
+
         CompletableFuture<Long> read = readIndex.prove();
 
         assertThat(failure(read)).isEqualTo(ErrorCode.NO_LEADER);
@@ -256,6 +261,33 @@ class ReadIndexTest {
 
         assertThat(before.join()).isEqualTo(41);
         assertThat(after).isNotDone();
+    }
+
+    @Test
+    void whoComesBehindASlowRoundWaitsForOneEntryNotForTwo() {
+        CompletableFuture<Long> first = readIndex.prove();
+        Cluster.await("an entry", () -> !entries.isEmpty());
+        CompletableFuture<Long> second = readIndex.prove();
+        Cluster.await("another entry while the first is under way", () -> entries.size() == 2);
+        CompletableFuture<Long> third = readIndex.prove();
+
+        entries.get(0).complete(true);
+        entries.get(1).complete(true);
+
+        assertThat(first).isCompletedWithValue(41L);
+        assertThat(second).isCompletedWithValue(41L);
+        assertThat(third).isNotDone();
+    }
+
+    @Test
+    void readersWaitForTheirEntryAsLongAsAWriteWould() {
+        CompletableFuture<Long> read = readIndex.prove();
+        // Each of two voters is asked four times a second at most: longer than the two seconds of a round.
+        call(22);
+
+        entries.get(0).complete(true);
+
+        assertThat(read).isCompletedWithValue(41L);
     }
 
     @Test
