@@ -3,6 +3,7 @@ package dev.store.raft;
 import dev.store.api.v1.OperationId;
 import dev.store.raft.keyspace.Requests;
 import dev.store.raft.keyspace.ScopedKey;
+import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.TraceContext;
 import java.util.Objects;
@@ -79,6 +80,15 @@ public record Caller(
     /** The interface as records name it: empty for Store's own. */
     public String recordedVia() {
         return via.equals(STORE) ? "" : via;
+    }
+
+    /** Who asks, as the leader is told with a change of members or of leadership. */
+    public Asker asker() {
+        return Asker.newBuilder()
+                .setPrincipal(principal)
+                .setAddress(address)
+                .setVia(via)
+                .build();
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.store.raft;
 
 import dev.store.api.v1.StatusResponse;
+import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.KeepAliveReply;
@@ -45,7 +46,7 @@ public interface MemberCalls {
     CompletableFuture<Void> changeMembership(MembershipChange change);
 
     /** Leader only: hands leadership to the named voter, or the best one if empty; completes with its name. */
-    CompletableFuture<String> transferLeadership(String name);
+    CompletableFuture<String> transferLeadership(Asker asker, String name);
 
     /** Any member: its state and figures. */
     CompletableFuture<StatusResponse> status();

@@ -8,6 +8,7 @@ import dev.store.raft.keyspace.History;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.lease.LeaseState;
+import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.KeepAliveReply;
@@ -121,11 +122,11 @@ public interface Replica extends AutoCloseable {
     }
 
     /** Hands leadership to the named voter, or to the best one if the name is empty; completes with its name. */
-    CompletableFuture<String> transferLeadership(String name);
+    CompletableFuture<String> transferLeadership(Asker asker, String name);
 
     /** The same; looks no longer than this for a leader. */
-    default CompletableFuture<String> transferLeadership(String name, Duration atMost) {
-        return transferLeadership(name);
+    default CompletableFuture<String> transferLeadership(Asker asker, String name, Duration atMost) {
+        return transferLeadership(asker, name);
     }
 
     /**

@@ -2,7 +2,11 @@ package dev.store.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
+import dev.store.api.v1.ClusterGrpc;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGrpc;
@@ -19,6 +23,7 @@ import dev.store.api.v1.LocksGrpc;
 import dev.store.api.v1.ProclaimRequest;
 import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.ResolveRequest;
+import dev.store.api.v1.TransferLeadershipRequest;
 import dev.store.server.testing.TestCluster;
 import io.grpc.Attributes;
 import io.grpc.ManagedChannel;
@@ -33,6 +38,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** What is shown of a change names the client that asked for it, not the member that forwarded it to the leader. */
 @Timeout(120)
@@ -126,5 +132,25 @@ class WhoAskedTest {
         assertThat(holder.getFromAddress()).isEqualTo(CLIENT);
         assertThat(holder.getFromInterface()).isEmpty();
         assertThat(holder.getPrincipal()).isEmpty();
+    }
+
+    @Test
+    void theLeadersLogNamesWhoWantedAChangeOfLeadership() {
+        Logger log = (Logger) LoggerFactory.getLogger("dev.store.raft.consensus.LocalMember");
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        log.addAppender(lines);
+        try {
+            var unused = ClusterGrpc.newBlockingStub(toFollower)
+                    .transferLeadership(TransferLeadershipRequest.newBuilder()
+                            .setName(cluster.leader().name())
+                            .build());
+        } finally {
+            log.detachAppender(lines);
+        }
+
+        assertThat(lines.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .containsExactly("handed leadership over: for=anonymous from=" + CLIENT + " interface=store.v1");
     }
 }

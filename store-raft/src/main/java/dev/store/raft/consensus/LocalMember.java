@@ -18,6 +18,7 @@ import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.lease.LeaderLeaseKeeper;
 import dev.store.raft.lease.LeaseKeeper;
 import dev.store.raft.lease.LeaseState;
+import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.KeepAliveReply;
@@ -36,9 +37,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** This member's own side of the calls between members. */
 final class LocalMember implements MemberCalls {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private final Proposer proposer;
@@ -122,20 +126,20 @@ final class LocalMember implements MemberCalls {
         } catch (StoreException e) {
             return CompletableFuture.failedFuture(e);
         }
-        CompletableFuture<?> renewed = renewal.toRenew().isEmpty()
-                ? CompletableFuture.completedFuture(null)
+        // An entry that is committed is that proof too: whoever leads later had it when it was elected.
+        CompletableFuture<?> proof = renewal.toRenew().isEmpty()
+                ? readIndex.prove()
                 : proposer.propose(LeaderLeaseKeeper.JOB
                         .in(namespace)
                         .command()
                         .setRenewLeases(RenewLeases.newBuilder().addAllLeaseIds(renewal.toRenew()))
                         .build());
-        CompletableFuture<Long> proved = renewed.thenCompose(done -> readIndex.prove())
-                .whenComplete((index, failure) -> {
-                    if (failure != null) {
-                        leases.abandon(renewal);
-                    }
-                });
-        return proved.thenApply(index -> {
+        CompletableFuture<?> proved = proof.whenComplete((done, failure) -> {
+            if (failure != null) {
+                leases.abandon(renewal);
+            }
+        });
+        return proved.thenApply(done -> {
             Map<Long, Long> ttls = new HashMap<>();
             Iterator<Long> granted = leases.complete(renewal).iterator();
             renewal.leaseIds().forEach(id -> ttls.put(id, granted.next()));
@@ -168,12 +172,37 @@ final class LocalMember implements MemberCalls {
 
     @Override
     public CompletableFuture<Void> changeMembership(MembershipChange change) {
-        return leadership.leading() || change.hasMove() ? membership.change(change) : notLeader();
+        if (!leadership.leading() && !change.hasMove()) {
+            return notLeader();
+        }
+        return switch (change.getChangeCase()) {
+            case ADD_LEARNER ->
+                noted(
+                        membership.change(change),
+                        change.getAsker(),
+                        "added " + change.getAddLearner().getName());
+            case PROMOTE -> noted(membership.change(change), change.getAsker(), "promoted " + change.getPromote());
+            case REMOVE -> noted(membership.change(change), change.getAsker(), "removed " + change.getRemove());
+            case MOVE, CHANGE_NOT_SET -> membership.change(change);
+        };
     }
 
     @Override
-    public CompletableFuture<String> transferLeadership(String name) {
-        return leadership.leading() ? membership.transfer(name) : notLeader();
+    public CompletableFuture<String> transferLeadership(Asker asker, String name) {
+        return leadership.leading() ? noted(membership.transfer(name), asker, "handed leadership over") : notLeader();
+    }
+
+    /** No history shows these changes, so the leader's log says who wanted them. */
+    private static <T> CompletableFuture<T> noted(CompletableFuture<T> change, Asker by, String what) {
+        return change.thenApply(done -> {
+            LOG.info(
+                    "{}: for={} from={} interface={}",
+                    what,
+                    by.getPrincipal().isEmpty() ? "anonymous" : by.getPrincipal(),
+                    by.getAddress(),
+                    by.getVia());
+            return done;
+        });
     }
 
     @Override

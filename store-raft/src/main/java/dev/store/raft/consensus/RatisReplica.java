@@ -20,6 +20,7 @@ import dev.store.raft.keyspace.History;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.lease.LeaseState;
+import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.KeepAliveReply;
@@ -191,13 +192,13 @@ public final class RatisReplica implements Replica {
     }
 
     @Override
-    public CompletableFuture<String> transferLeadership(String name) {
-        return transferLeadership(name, patience);
+    public CompletableFuture<String> transferLeadership(Asker asker, String name) {
+        return transferLeadership(asker, name, patience);
     }
 
     @Override
-    public CompletableFuture<String> transferLeadership(String name, Duration atMost) {
-        return core.leader().call(shorter(patience, atMost), member -> member.transferLeadership(name));
+    public CompletableFuture<String> transferLeadership(Asker asker, String name, Duration atMost) {
+        return core.leader().call(shorter(patience, atMost), member -> member.transferLeadership(asker, name));
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.store.api.v1.StatusResponse;
 import dev.store.raft.Following;
 import dev.store.raft.MemberCalls;
 import dev.store.raft.Standing;
+import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.KeepAliveReply;
@@ -66,8 +67,8 @@ final class ServedMembers implements MemberCalls {
     }
 
     @Override
-    public CompletableFuture<String> transferLeadership(String name) {
-        return local.transferLeadership(name);
+    public CompletableFuture<String> transferLeadership(Asker asker, String name) {
+        return local.transferLeadership(asker, name);
     }
 
     @Override

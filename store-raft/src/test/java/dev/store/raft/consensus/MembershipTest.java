@@ -15,6 +15,7 @@ import dev.store.raft.consensus.leadership.Quorum;
 import dev.store.raft.consensus.membership.Membership;
 import dev.store.raft.consensus.replication.RaftPort;
 import dev.store.raft.v1.AddLearnerChange;
+import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.MembershipChange;
 import java.io.IOException;
@@ -305,7 +306,8 @@ class MembershipTest {
                     () -> change(cluster, leader, add("Upper Case", "127.0.0.1:1", "client-of-x:1")));
             refused(
                     ErrorCode.MEMBER_NOT_FOUND,
-                    () -> Cluster.get(cluster.replica(leader).transferLeadership("nobody")));
+                    () -> Cluster.get(
+                            cluster.replica(leader).transferLeadership(Asker.getDefaultInstance(), "nobody")));
             assertThat(cluster.replica(leader).info().members()).hasSize(3);
         }
     }

@@ -11,6 +11,7 @@ import dev.store.raft.MemberCalls;
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.ReplicaOptions.Timings;
 import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.MembershipChange;
 import java.nio.file.Path;
@@ -167,7 +168,7 @@ class RatisReplicaTest {
             Duration soon = Duration.ofMillis(100);
             assertNoLeader(last.propose(Cluster.put("k", "v"), soon));
             assertNoLeader(last.changeMembership(MembershipChange.getDefaultInstance(), soon));
-            assertNoLeader(last.transferLeadership("", soon));
+            assertNoLeader(last.transferLeadership(Asker.getDefaultInstance(), "", soon));
         }
     }
 

@@ -59,11 +59,11 @@ final class EtcdCluster implements BindableService {
     /** A voter is added as a learner, and promoted as soon as it has caught up. */
     private CompletableFuture<MemberAddResponse> memberAdd(Caller caller, MemberAddRequest request) {
         AddLearnerChange member = MemberUrls.parse(request.getPeerURLsList());
-        CompletableFuture<Void> added = changes.whenFree(
-                MembershipChange.newBuilder().setAddLearner(member).build());
+        CompletableFuture<Void> added =
+                changes.whenFree(change(caller).setAddLearner(member).build());
         CompletableFuture<Void> done = request.getIsLearner()
                 ? added
-                : added.thenCompose(learning -> changes.onceReady(promotion(member.getName())));
+                : added.thenCompose(learning -> changes.onceReady(promotion(caller, member.getName())));
         return done.thenApply(changed -> MemberAddResponse.newBuilder()
                 .setHeader(headers.withoutRevision())
                 .setMember(Member.newBuilder()
@@ -74,8 +74,12 @@ final class EtcdCluster implements BindableService {
                 .build());
     }
 
-    private static MembershipChange promotion(String name) {
-        return MembershipChange.newBuilder().setPromote(name).build();
+    private static MembershipChange.Builder change(Caller caller) {
+        return MembershipChange.newBuilder().setAsker(caller.asker());
+    }
+
+    private static MembershipChange promotion(Caller caller, String name) {
+        return change(caller).setPromote(name).build();
     }
 
     private CompletableFuture<MemberPromoteResponse> memberPromote(Caller caller, MemberPromoteRequest request) {
@@ -83,7 +87,7 @@ final class EtcdCluster implements BindableService {
         if (!member.learner()) {
             throw EtcdErrors.memberNotLearner();
         }
-        return changes.whenFree(promotion(member.name())).thenApply(done -> MemberPromoteResponse.newBuilder()
+        return changes.whenFree(promotion(caller, member.name())).thenApply(done -> MemberPromoteResponse.newBuilder()
                 .setHeader(headers.withoutRevision())
                 .addAllMembers(members())
                 .build());
@@ -91,8 +95,7 @@ final class EtcdCluster implements BindableService {
 
     private CompletableFuture<MemberRemoveResponse> memberRemove(Caller caller, MemberRemoveRequest request) {
         MemberAddress member = named(request.getID());
-        return changes.whenFree(
-                        MembershipChange.newBuilder().setRemove(member.name()).build())
+        return changes.whenFree(change(caller).setRemove(member.name()).build())
                 .thenApply(done -> MemberRemoveResponse.newBuilder()
                         .setHeader(headers.withoutRevision())
                         .addAllMembers(members().stream()

@@ -163,8 +163,9 @@ final class EtcdMaintenance implements BindableService {
                 .filter(member -> member.id() == request.getTargetID() && !member.learner())
                 .findFirst()
                 .orElseThrow(EtcdErrors::badTransferee);
-        return replica.transferLeadership(target.name()).thenApply(done -> MoveLeaderResponse.newBuilder()
-                .setHeader(headers.withoutRevision())
-                .build());
+        return replica.transferLeadership(caller.asker(), target.name())
+                .thenApply(done -> MoveLeaderResponse.newBuilder()
+                        .setHeader(headers.withoutRevision())
+                        .build());
     }
 }

@@ -73,21 +73,23 @@ public final class ClusterService implements BindableService {
         Requests.name("name", request.getName());
         endpoint("client_endpoint", request.getClientEndpoint());
         endpoint("raft_endpoint", request.getRaftEndpoint());
-        return change(MembershipChange.newBuilder()
-                .setAddLearner(AddLearnerChange.newBuilder()
-                        .setName(request.getName())
-                        .setClientEndpoint(request.getClientEndpoint())
-                        .setRaftEndpoint(request.getRaftEndpoint())));
+        return change(
+                caller,
+                MembershipChange.newBuilder()
+                        .setAddLearner(AddLearnerChange.newBuilder()
+                                .setName(request.getName())
+                                .setClientEndpoint(request.getClientEndpoint())
+                                .setRaftEndpoint(request.getRaftEndpoint())));
     }
 
     private CompletableFuture<MemberChangeResponse> promote(Caller caller, PromoteRequest request) {
         Requests.name("name", request.getName());
-        return change(MembershipChange.newBuilder().setPromote(request.getName()));
+        return change(caller, MembershipChange.newBuilder().setPromote(request.getName()));
     }
 
     private CompletableFuture<MemberChangeResponse> remove(Caller caller, RemoveRequest request) {
         Requests.name("name", request.getName());
-        return change(MembershipChange.newBuilder().setRemove(request.getName()));
+        return change(caller, MembershipChange.newBuilder().setRemove(request.getName()));
     }
 
     private CompletableFuture<TransferLeadershipResponse> transferLeadership(
@@ -95,15 +97,15 @@ public final class ClusterService implements BindableService {
         if (!request.getName().isEmpty()) {
             Requests.name("name", request.getName());
         }
-        return replica.transferLeadership(request.getName(), CallTime.left())
+        return replica.transferLeadership(caller.asker(), request.getName(), CallTime.left())
                 .thenApply(leader -> TransferLeadershipResponse.newBuilder()
                         .setHeader(headers.now())
                         .setLeader(leader)
                         .build());
     }
 
-    private CompletableFuture<MemberChangeResponse> change(MembershipChange.Builder change) {
-        return replica.changeMembership(change.build(), CallTime.left())
+    private CompletableFuture<MemberChangeResponse> change(Caller caller, MembershipChange.Builder change) {
+        return replica.changeMembership(change.setAsker(caller.asker()).build(), CallTime.left())
                 .thenCompose(done -> survey.members())
                 .thenApply(members -> MemberChangeResponse.newBuilder()
                         .setHeader(headers.now())

@@ -93,7 +93,7 @@ public final class MemberService extends MemberGrpc.MemberImplBase {
 
     @Override
     public void transferLeadership(TransferLeadershipRequest request, StreamObserver<TransferLeadershipResponse> call) {
-        Replies.answer(call, () -> calls.transferLeadership(request.getName())
+        Replies.answer(call, () -> calls.transferLeadership(request.getAsker(), request.getName())
                 .thenApply(leader -> TransferLeadershipResponse.newBuilder()
                         .setLeader(leader)
                         .build()));

@@ -12,6 +12,7 @@ import dev.store.api.v1.StatusResponse;
 import dev.store.raft.Following;
 import dev.store.raft.MemberCalls;
 import dev.store.raft.Standing;
+import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.KeepAliveReply;
@@ -118,9 +119,11 @@ final class RemoteMember implements MemberCalls {
     }
 
     @Override
-    public CompletableFuture<String> transferLeadership(String name) {
-        TransferLeadershipRequest request =
-                TransferLeadershipRequest.newBuilder().setName(name).build();
+    public CompletableFuture<String> transferLeadership(Asker asker, String name) {
+        TransferLeadershipRequest request = TransferLeadershipRequest.newBuilder()
+                .setName(name)
+                .setAsker(asker)
+                .build();
         return changing(within(CHANGE_TIMEOUT).transferLeadership(request), TransferLeadershipResponse::getLeader);
     }
 

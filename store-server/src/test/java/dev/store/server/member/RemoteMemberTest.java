@@ -10,6 +10,7 @@ import dev.store.api.v1.StatusResponse;
 import dev.store.raft.Following;
 import dev.store.raft.MemberCalls;
 import dev.store.raft.Standing;
+import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.KeepAliveReply;
@@ -102,7 +103,8 @@ class RemoteMemberTest {
         remote.changeMembership(MembershipChange.newBuilder().setRemove("n9").build())
                 .join();
         assertThat(leader.change.getRemove()).isEqualTo("n9");
-        assertThat(remote.transferLeadership("n2").join()).isEqualTo("n2");
+        assertThat(remote.transferLeadership(Asker.getDefaultInstance(), "n2").join())
+                .isEqualTo("n2");
         assertThat(remote.status().join().getName()).isEqualTo("other");
         assertThat(remote.stateHashes().join()).isEqualTo(StateHashes.getDefaultInstance());
     }
@@ -240,7 +242,7 @@ class RemoteMemberTest {
         }
 
         @Override
-        public CompletableFuture<String> transferLeadership(String name) {
+        public CompletableFuture<String> transferLeadership(Asker asker, String name) {
             return answer(name);
         }
 

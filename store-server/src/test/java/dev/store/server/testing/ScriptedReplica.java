@@ -14,6 +14,7 @@ import dev.store.raft.keyspace.History;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.lease.LeaseState;
+import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.KeepAliveReply;
@@ -151,7 +152,7 @@ public final class ScriptedReplica implements Replica {
     }
 
     @Override
-    public CompletableFuture<String> transferLeadership(String name) {
+    public CompletableFuture<String> transferLeadership(Asker asker, String name) {
         throw new UnsupportedOperationException();
     }
 

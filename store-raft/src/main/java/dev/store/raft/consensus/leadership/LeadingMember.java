@@ -5,6 +5,7 @@ import dev.store.raft.Following;
 import dev.store.raft.MemberCalls;
 import dev.store.raft.Standing;
 import dev.store.raft.consensus.leadership.LeaderCalls.Repeat;
+import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.KeepAliveReply;
@@ -66,8 +67,8 @@ final class LeadingMember implements MemberCalls {
     }
 
     @Override
-    public CompletableFuture<String> transferLeadership(String name) {
-        return calls.call(patience, Repeat.AWAITED, member -> member.transferLeadership(name));
+    public CompletableFuture<String> transferLeadership(Asker asker, String name) {
+        return calls.call(patience, Repeat.AWAITED, member -> member.transferLeadership(asker, name));
     }
 
     @Override
