@@ -1,7 +1,7 @@
 package dev.store.server;
 
-import dev.store.server.edge.HttpRelay;
-import dev.store.server.edge.RelayedPort;
+import dev.store.server.edge.HandoverPort;
+import dev.store.server.edge.HttpHandover;
 import dev.store.server.http.HttpPort;
 import dev.store.server.http.HttpServer;
 import dev.store.server.settings.Endpoint;
@@ -21,20 +21,20 @@ final class NodeHttp implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeHttp.class);
 
     private final @Nullable NodeTls tls;
-    private final HttpRelay relay;
+    private final HttpHandover handover;
     private final EventLoopGroup eventLoops;
     private @Nullable HttpServer chosen;
-    private @Nullable RelayedPort unasked;
+    private @Nullable HandoverPort unasked;
 
     /**
      * Makes one.
      *
      * @param tls null without encryption
-     * @param relay brings connections to the server behind the client port
+     * @param handover brings connections to the server behind the client port
      */
-    NodeHttp(@Nullable NodeTls tls, HttpRelay relay, EventLoopGroup eventLoops) {
+    NodeHttp(@Nullable NodeTls tls, HttpHandover handover, EventLoopGroup eventLoops) {
         this.tls = tls;
-        this.relay = relay;
+        this.handover = handover;
         this.eventLoops = eventLoops;
     }
 
@@ -49,7 +49,7 @@ final class NodeHttp implements AutoCloseable {
             return;
         }
         try {
-            unasked = RelayedPort.open(listen, tls, relay, eventLoops);
+            unasked = HandoverPort.open(listen, tls, handover, eventLoops);
         } catch (IOException e) {
             LOG.info("no HTTP port: {} (http.listen names another, or none)", e.getMessage());
         }

@@ -113,12 +113,12 @@ public final class StoreServer implements AutoCloseable {
         grpc.addInternal(new MemberService(replica.localCalls(), core.figures()::complete));
         health = new HealthMonitor(replica, grpc.services());
         behind = new HttpBehind(routes.add(new Probes(replica, health)));
-        port = grpc.passHttp(behind.relay())
+        port = grpc.passHttp(behind.handover())
                 .add(health.service())
                 .add(ForeignServices.gated(
                         ProtoReflectionServiceV1.newInstance().bindService(), Caller.STORE, Rule.known()))
                 .start();
-        http = new NodeHttp(tls, behind.relay(), threads.eventLoops());
+        http = new NodeHttp(tls, behind.handover(), threads.eventLoops());
         openHttp(routes);
         behind.openOnceReady(() -> replica.info().ready(), threads.timer());
         startJobs();

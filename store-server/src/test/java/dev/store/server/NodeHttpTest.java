@@ -34,7 +34,7 @@ class NodeHttpTest {
                     Gate.open()),
             () -> true);
     private final HttpBehind behind = new HttpBehind(port);
-    private final NodeHttp http = new NodeHttp(null, behind.relay(), loops.group());
+    private final NodeHttp http = new NodeHttp(null, behind.handover(), loops.group());
 
     @AfterEach
     void stop() {

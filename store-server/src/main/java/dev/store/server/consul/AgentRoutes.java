@@ -157,7 +157,7 @@ final class AgentRoutes {
     }
 
     private static CompletableFuture<InstanceState> state(Ask ask, InstanceRef ref) {
-        return ServiceReads.one(ask, ask.read(), ref.getService()).thenApply(found -> found.instances().stream()
+        return ServiceReads.one(ask, ref.getService()).thenApply(found -> found.instances().stream()
                 .filter(state -> Places.ref(state.getInstance()).equals(ref))
                 .findFirst()
                 .orElseThrow(() -> Places.gone(ref)));
@@ -256,7 +256,7 @@ final class AgentRoutes {
 
     private CompletableFuture<Answer> healthOfName(Ask ask) {
         String name = ask.name("service name");
-        return ServiceReads.one(ask, ask.read(), name).thenApply(found -> {
+        return ServiceReads.one(ask, name).thenApply(found -> {
             if (found.instances().isEmpty()) {
                 throw ConsulException.notFound("ServiceName " + Json.shown(name) + " not found");
             }

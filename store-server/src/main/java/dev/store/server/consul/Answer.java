@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.store.server.http.LargeBodies;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +57,19 @@ record Answer(
 
     Answer status(int newStatus) {
         return new Answer(newStatus, json, bytes, type, weight, index);
+    }
+
+    /** The same with its JSON written; a large one beside the event loop, where it would hold up all connections. */
+    CompletableFuture<Answer> written(ServiceRequestContext request, boolean pretty) {
+        Supplier<JsonNode> tree = json;
+        if (tree == null) {
+            return now();
+        }
+        Supplier<Answer> written =
+                () -> new Answer(status, null, HttpData.wrap(Json.write(tree.get(), pretty)), type, 0, index);
+        return weight < LargeBodies.BYTES
+                ? written.get().now()
+                : CompletableFuture.supplyAsync(written, request.blockingTaskExecutor());
     }
 
     CompletableFuture<Answer> now() {

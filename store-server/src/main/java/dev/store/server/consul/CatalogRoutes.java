@@ -71,9 +71,9 @@ final class CatalogRoutes {
         WrittenLists.Asked asked = new WrittenLists.Asked(name, ask.namespace(), service, passing);
         boolean plain = WrittenLists.isPlain(ask.params());
         Waits.Query query =
-                (read, known) -> ServiceReads.one(ask, read, service).thenApply(found -> {
+                (read, known) -> ServiceReads.one(ask, read, service).thenCompose(found -> {
                     Answer answer = Selected.list(ask, found, known, passing, form);
-                    return plain ? written.keep(asked, found, answer) : answer;
+                    return plain ? written.keep(ask, asked, found, answer) : answer.now();
                 });
         return Waits.answer(ask, ServiceReads.changes(ask, service), plain ? written.around(ask, asked, query) : query);
     }

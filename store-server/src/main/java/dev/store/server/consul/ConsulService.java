@@ -1,6 +1,5 @@
 package dev.store.server.consul;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.common.AggregatedHttpRequest;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
@@ -11,10 +10,10 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
-import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import dev.store.server.edge.AnswerMemory;
 import dev.store.server.http.Calls;
+import dev.store.server.http.LargeBodies;
+import dev.store.server.http.WholeAnswers;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -24,16 +23,12 @@ import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Takes requests below {@code /v1/}, has their routes answer them, and writes the answers as Consul does. */
-final class ConsulService implements HttpService {
+final class ConsulService implements WholeAnswers {
     private static final Logger LOG = LoggerFactory.getLogger(ConsulService.class);
-
-    /** From here on an answer is written as JSON beside the event loops. */
-    private static final int LARGE_BYTES = 64 << 10;
 
     private static final String PATH = "/v1/";
 
@@ -51,11 +46,10 @@ final class ConsulService implements HttpService {
         context.clearRequestTimeout();
         ConsulRoutes.Found found = routes.find(below(context));
         if (found == null) {
-            return error(
-                    ConsulException.notFound("Invalid URL path: not a recognized HTTP API endpoint"), request.method());
+            return error(ConsulException.notFound("Invalid URL path: not a recognized HTTP API endpoint"), context);
         }
         if (!found.route().methods().contains(request.method())) {
-            return error(new ConsulException(405, "method " + request.method() + " not allowed"), request.method());
+            return error(new ConsulException(405, "method " + request.method() + " not allowed"), context);
         }
         return HttpResponse.of(request.aggregate().thenCompose(whole -> answer(context, whole, found)));
     }
@@ -90,13 +84,14 @@ final class ConsulService implements HttpService {
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
         }
-        return answer.thenCompose(told -> write(context, request.method(), told, pretty[0]))
+        return answer.thenCompose(told -> told.written(context, pretty[0]))
+                .thenApply(written -> response(context, written))
                 .exceptionally(failure -> {
                     ConsulException error = ConsulException.of(failure);
                     if (error.status() == 500) {
                         LOG.debug("a request failed: path={}", context.path(), failure);
                     }
-                    return error(error, request.method());
+                    return error(error, context);
                 });
     }
 
@@ -125,44 +120,23 @@ final class ConsulService implements HttpService {
         }
     }
 
-    private static CompletableFuture<HttpResponse> write(
-            ServiceRequestContext context, HttpMethod method, Answer answer, boolean pretty) {
-        Supplier<JsonNode> json = answer.json();
-        if (json == null) {
-            return CompletableFuture.completedFuture(response(method, answer, answer.bytes()));
-        }
-        if (answer.weight() < LARGE_BYTES) {
-            return CompletableFuture.completedFuture(
-                    response(method, answer, HttpData.wrap(Json.write(json.get(), pretty))));
-        }
-        return CompletableFuture.supplyAsync(
-                () -> response(method, answer, HttpData.wrap(Json.write(json.get(), pretty))),
-                context.blockingTaskExecutor());
-    }
-
-    private static HttpResponse response(HttpMethod method, Answer answer, HttpData bytes) {
+    private static HttpResponse response(ServiceRequestContext context, Answer answer) {
         ResponseHeadersBuilder headers = ResponseHeaders.builder(HttpStatus.valueOf(answer.status()));
         if (answer.type() != null) {
             headers.contentType(answer.type());
         }
-        if (method == HttpMethod.GET) {
+        if (context.method() == HttpMethod.GET) {
             // Clients read all three, or fail.
             headers.set("x-consul-index", Long.toString(Math.max(1, answer.index())))
                     .set("x-consul-knownleader", "true")
                     .set("x-consul-lastcontact", "0");
         }
-        HttpResponse response = HttpResponse.of(headers.build(), bytes);
-        if (bytes.length() >= LARGE_BYTES) {
-            AnswerMemory memory = AnswerMemory.ofProcess();
-            AnswerMemory.Held held = memory.hold(bytes.length(), response::abort);
-            var unused = response.whenComplete().whenComplete((done, failure) -> memory.release(held));
-        }
-        return response;
+        return LargeBodies.send(context, headers.build(), answer.bytes());
     }
 
-    private static HttpResponse error(ConsulException error, HttpMethod method) {
+    private static HttpResponse error(ConsulException error, ServiceRequestContext context) {
         Answer answer =
                 new Answer(error.status(), null, HttpData.ofUtf8(error.text()), MediaType.PLAIN_TEXT_UTF_8, 0, 0);
-        return response(method, answer, answer.bytes());
+        return response(context, answer);
     }
 }

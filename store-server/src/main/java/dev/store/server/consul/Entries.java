@@ -8,6 +8,7 @@ import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeRequest;
 import dev.store.api.v1.RangeResult;
 import dev.store.api.v1.ReadOptions;
+import dev.store.server.http.LargeBodies;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -20,6 +21,9 @@ final class Entries {
 
     private static final int PAGE_BYTES = dev.store.api.Limits.PAGE_BYTES;
 
+    /** What an entry takes as JSON beside its key and value. */
+    private static final int FRAME_BYTES = 150;
+
     private final Map<ByteString, Entry> found = new LinkedHashMap<>();
     private long bytes;
     private long revision;
@@ -27,12 +31,17 @@ final class Entries {
 
     private Entries() {}
 
-    /** @param keysOnly leaves out values, and what stands behind keys */
+    /**
+     * Reads them for a {@link Waits.Query}.
+     *
+     * @param keysOnly leaves out values, and what stands behind keys
+     */
     static CompletableFuture<Entries> read(Ask ask, ReadOptions read, KeySelector keys, boolean keysOnly) {
         Range range = Range.newBuilder()
                 .setKeys(keys)
                 .setKeysOnly(keysOnly)
-                .setMaxBytes(PAGE_BYTES)
+                // Little, until it is known whose turn it is.
+                .setMaxBytes(LargeBodies.BYTES)
                 .build();
         return new Entries().page(ask, read, range);
     }
@@ -48,9 +57,19 @@ final class Entries {
             revision = Math.max(result.getRevision(), response.getHeader().getRevision());
             result.getEntriesList().forEach(this::add);
             if (result.getContinuation().isEmpty()) {
+                LargeBodies.need(ask.context(), weight());
                 return CompletableFuture.completedFuture(this);
             }
-            if (bytes > MAX_BYTES) {
+            if (range.getMaxBytes() < PAGE_BYTES) {
+                LargeBodies.need(ask.context(), LargeBodies.BYTES);
+                // From the beginning: a continuation holds for pages of one size.
+                return new Entries()
+                        .page(
+                                ask,
+                                read,
+                                range.toBuilder().setMaxBytes(PAGE_BYTES).build());
+            }
+            if (weight() > MAX_BYTES) {
                 throw new ConsulException(
                         413, "result: more than " + MAX_BYTES + " bytes (expected: less; ask for a longer prefix)");
             }
@@ -81,8 +100,9 @@ final class Entries {
         found.keySet().removeIf(other -> !other.equals(key));
     }
 
-    long bytes() {
-        return bytes;
+    /** About as many bytes are to be written as JSON. */
+    long weight() {
+        return bytes + (long) FRAME_BYTES * found.size();
     }
 
     /** The revision that was read. */

@@ -9,11 +9,14 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.POJONode;
 import com.linecorp.armeria.common.HttpData;
 import dev.store.server.http.JsonFault;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.StreamSupport;
 
 /** JSON as Go programs read it: names of fields in any case, {@code null} for whatever is not said. */
 final class Json {
@@ -41,6 +44,13 @@ final class Json {
         ArrayNode array = array();
         texts.forEach(array::add);
         return array;
+    }
+
+    /** A list that is only to be written: each element is made when it is its turn, as a tree takes several times its text. */
+    static <T> JsonNode each(Iterable<T> elements, Function<T, JsonNode> form) {
+        Iterable<JsonNode> lazy = () ->
+                StreamSupport.stream(elements.spliterator(), false).map(form).iterator();
+        return new POJONode(lazy);
     }
 
     /** An object of texts. */

@@ -13,9 +13,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** {@code /v1/kv/} and {@code /v1/txn}: the keys of a namespace. */
 final class KeyRoutes {
-    /** What an entry takes as JSON beside its key and value. */
-    private static final int FRAME_BYTES = 150;
-
     /** As with Consul. */
     private static final int MAX_VALUE_BYTES = 512 << 10;
 
@@ -64,18 +61,13 @@ final class KeyRoutes {
             return Answer.empty(404);
         }
         if (names) {
-            return Answer.json(entries.bytes(), () -> names(key, ask.params().text("separator"), entries));
+            return Answer.json(entries.weight(), () -> names(key, ask.params().text("separator"), entries));
         }
         if (ask.params().has("raw")) {
             return Answer.bytes(HttpData.wrap(
                     entries.all().iterator().next().entry().getValue().toByteArray()));
         }
-        long weight = entries.bytes() + (long) FRAME_BYTES * entries.all().size();
-        return Answer.json(weight, () -> {
-            ArrayNode list = Json.array();
-            entries.all().forEach(entry -> list.add(entry.json(true)));
-            return list;
-        });
+        return Answer.json(entries.weight(), () -> Json.each(entries.all(), entry -> entry.json(true)));
     }
 
     /** Names up to the first separator after the prefix, each once. */

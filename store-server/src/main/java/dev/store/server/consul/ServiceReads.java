@@ -8,6 +8,7 @@ import dev.store.api.v1.ResolveRequest;
 import dev.store.api.v1.ServiceSummary;
 import dev.store.api.v1.WatchServicesRequest;
 import dev.store.api.v1.WatchServicesResponse;
+import dev.store.server.http.LargeBodies;
 import io.grpc.ClientCall;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
@@ -41,13 +42,23 @@ final class ServiceReads {
         }
 
         long weight() {
-            return instances.stream()
-                    .mapToLong(state -> state.getInstance().getSerializedSize() + Shown.FRAME_BYTES)
-                    .sum();
+            return ServiceReads.weight(instances);
         }
     }
 
+    /** About as many bytes are to be written as JSON. */
+    private static long weight(List<InstanceState> instances) {
+        return instances.stream()
+                .mapToLong(state -> state.getInstance().getSerializedSize() + Shown.FRAME_BYTES)
+                .sum();
+    }
+
     /** All instances of one service, whatever their status. */
+    static CompletableFuture<Found> one(Ask ask, String service) {
+        return LargeBodies.gather(ask.context(), () -> one(ask, ask.read(), service));
+    }
+
+    /** The same for a {@link Waits.Query}. */
     static CompletableFuture<Found> one(Ask ask, ReadOptions read, String service) {
         if (!NAME.matcher(service).matches()) {
             // Consul takes any name, so that its clients take this for a service that nobody has registered yet.
@@ -59,12 +70,14 @@ final class ServiceReads {
                 .setService(service)
                 .setEvery(true)
                 .build();
-        return ask.call(DiscoveryGrpc.getResolveMethod(), request)
-                .thenApply(response -> new Found(
-                        response.getInstancesList(),
-                        List.of(service),
-                        response.getLastChangeRevision(),
-                        response.getHeader().getRevision()));
+        return ask.call(DiscoveryGrpc.getResolveMethod(), request).thenApply(response -> {
+            LargeBodies.need(ask.context(), weight(response.getInstancesList()));
+            return new Found(
+                    response.getInstancesList(),
+                    List.of(service),
+                    response.getLastChangeRevision(),
+                    response.getHeader().getRevision());
+        });
     }
 
     /** When one service changed last, without its instances. */
@@ -92,13 +105,15 @@ final class ServiceReads {
                 .setService("-")
                 .build();
         return ask.call(DiscoveryGrpc.getResolveMethod(), fresh)
-                .thenCompose(response -> all(ask, response.getHeader().getRevision()));
+                .thenCompose(response -> LargeBodies.gather(
+                        ask.context(), () -> all(ask, response.getHeader().getRevision())));
     }
 
     private static CompletableFuture<Found> all(Ask ask, long revision) {
         List<InstanceState> instances = new ArrayList<>();
         List<String> services = new ArrayList<>();
         long[] index = {0};
+        long[] weight = {0};
         WatchServicesRequest request = WatchServicesRequest.newBuilder()
                 .setNamespace(ask.namespace())
                 .setAllInstances(true)
@@ -107,6 +122,8 @@ final class ServiceReads {
         CompletableFuture<Found> found = new CompletableFuture<>();
         watch(ask, request, found, message -> {
             instances.addAll(message.getInstancesList());
+            weight[0] += weight(message.getInstancesList());
+            LargeBodies.need(ask.context(), weight[0]);
             for (ServiceSummary service : message.getServicesList()) {
                 services.add(service.getService());
                 index[0] = Math.max(index[0], service.getLastChangeRevision());
@@ -158,8 +175,12 @@ final class ServiceReads {
         ClientCalls.asyncServerStreamingCall(call, request, new StreamObserver<>() {
             @Override
             public void onNext(WatchServicesResponse message) {
-                if (isLast.test(message)) {
-                    call.cancel("has been answered", null);
+                try {
+                    if (!answer.isDone() && isLast.test(message)) {
+                        call.cancel("has been answered", null);
+                    }
+                } catch (RuntimeException e) {
+                    answer.completeExceptionally(e);
                 }
             }
 

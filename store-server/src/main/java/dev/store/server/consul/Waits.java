@@ -2,6 +2,7 @@ package dev.store.server.consul;
 
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
+import dev.store.server.http.LargeBodies;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +21,7 @@ final class Waits {
     @FunctionalInterface
     interface Query {
         /**
-         * Answers once.
+         * Answers once, or says that it {@linkplain LargeBodies#need needs} a turn for that.
          *
          * @param known an index that the caller has seen, or that of a change that he is to be told of; the answer has no lower
          *     one, unless the cluster has not come so far
@@ -40,7 +41,7 @@ final class Waits {
         long index = ask.params().index();
         Duration given = ask.params().duration("wait");
         if (index == 0) {
-            return query.answer(read, 0);
+            return LargeBodies.gather(ask.context(), () -> query.answer(read, 0));
         }
         Duration wait = given == null || given.isZero() ? DEFAULT : given.compareTo(MOST) > 0 ? MOST : given;
         CompletableFuture<Long> changed = new CompletableFuture<>();
@@ -55,7 +56,7 @@ final class Waits {
                             .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
                             .setAtLeastRevision(revision)
                             .build();
-            return query.answer(after, Math.max(index, revision));
+            return LargeBodies.gather(ask.context(), () -> query.answer(after, Math.max(index, revision)));
         });
     }
 }

@@ -1,12 +1,12 @@
 package dev.store.server.consul;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.common.HttpData;
+import dev.store.server.http.LargeBodies;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,25 +14,28 @@ import org.jspecify.annotations.Nullable;
  * at the revision of the last change, and to write one costs more than all else about it.
  */
 final class WrittenLists {
-    private static final int MOST = 256;
-    private static final int MOST_BYTES = 16 << 10;
+    private static final int MOST_BYTES = 1 << 20;
+    private static final long ALL_BYTES = 4 << 20;
+
+    /** What is kept of a list beside its text. */
+    private static final int FRAME_BYTES = 1 << 10;
 
     /** Parameters that choose among instances or change how they are written. */
     private static final List<String> CHOOSING = List.of("tag", "filter", "node-meta", "pretty");
 
-    private final Map<Asked, Written> lists = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
+    /** The one that was not asked for for longest first. Guarded by this, as their size is. */
+    private final Map<Asked, Written> lists = new LinkedHashMap<>(16, 0.75f, true);
 
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Asked, Written> eldest) {
-            return size() > MOST;
-        }
-    };
+    private long bytes;
 
     /** @param form the route, each of which writes instances in its own way */
     record Asked(String form, String namespace, String service, boolean passing) {}
 
-    private record Written(long change, HttpData json) {}
+    private record Written(long change, HttpData json) {
+        int size() {
+            return json.length() + FRAME_BYTES;
+        }
+    }
 
     /** Whether all who ask for a service are told the same. */
     static boolean isPlain(Params params) {
@@ -47,25 +50,24 @@ final class WrittenLists {
                 return query.answer(read, known);
             }
             // Asked in the name of the caller, who may have lost the right to see it.
-            return ServiceReads.lastChange(ask, read, asked.service)
-                    .thenCompose(now -> now.index() == written.change
-                            ? CompletableFuture.completedFuture(
-                                    Answer.writtenJson(written.json).at(now.index(known)))
-                            : query.answer(read, known));
+            return ServiceReads.lastChange(ask, read, asked.service).thenCompose(now -> {
+                if (now.index() != written.change) {
+                    return query.answer(read, known);
+                }
+                LargeBodies.need(ask.context(), written.json.length());
+                return Answer.writtenJson(written.json).at(now.index(known)).now();
+            });
         };
     }
 
     /** Writes an answer now, and keeps what it says if that is worth it. */
-    Answer keep(Asked asked, ServiceReads.Found found, Answer answer) {
-        Supplier<JsonNode> tree = answer.json();
-        if (tree == null || answer.weight() > 2 * MOST_BYTES || found.index() == 0) {
-            return answer;
-        }
-        HttpData json = HttpData.wrap(Json.write(tree.get(), false));
-        if (json.length() <= MOST_BYTES) {
-            put(asked, new Written(found.index(), json));
-        }
-        return Answer.writtenJson(json).at(answer.index());
+    CompletableFuture<Answer> keep(Ask ask, Asked asked, ServiceReads.Found found, Answer answer) {
+        return answer.written(ask.context(), false).thenApply(written -> {
+            if (found.index() != 0 && written.bytes().length() <= MOST_BYTES) {
+                put(asked, new Written(found.index(), written.bytes()));
+            }
+            return written;
+        });
     }
 
     private synchronized @Nullable Written get(Asked asked) {
@@ -73,6 +75,10 @@ final class WrittenLists {
     }
 
     private synchronized void put(Asked asked, Written written) {
-        lists.put(asked, written);
+        Written before = lists.put(asked, written);
+        bytes += written.size() - (before == null ? 0 : before.size());
+        for (Iterator<Written> eldest = lists.values().iterator(); bytes > ALL_BYTES; eldest.remove()) {
+            bytes -= eldest.next().size();
+        }
     }
 }

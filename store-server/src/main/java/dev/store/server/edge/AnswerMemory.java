@@ -72,12 +72,13 @@ public final class AnswerMemory {
         return heldBytes;
     }
 
-    boolean hasRoom() {
+    /** Whether another answer may be written now. */
+    public boolean hasRoom() {
         return heldBytes < maxBytes;
     }
 
     /** Completes when there is room, in the order of asking; fails with {@code OVERLOADED} after the patience. */
-    CompletableFuture<Void> room(Duration patience) {
+    public CompletableFuture<Void> room(Duration patience) {
         if (hasRoom()) {
             return NOW;
         }
@@ -140,7 +141,7 @@ public final class AnswerMemory {
     }
 
     /** Whether anybody waits for room. */
-    synchronized boolean isWaitedFor() {
+    public synchronized boolean isWaitedFor() {
         return waiting.stream().anyMatch(place -> !place.isDone());
     }
 

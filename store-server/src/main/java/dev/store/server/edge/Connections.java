@@ -21,12 +21,12 @@ final class Connections {
     private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
 
     private final Map<SocketAddress, Channel> open = new ConcurrentHashMap<>();
-    private @Nullable HttpRelay http;
+    private @Nullable HttpHandover http;
     private @Nullable NodeTls tls;
 
     /** Has connections that speak HTTP/1 served. */
-    void passHttp(HttpRelay relay) {
-        http = relay;
+    void passHttp(HttpHandover handover) {
+        http = handover;
     }
 
     /** Has connections that speak TLS served. */

@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 final class FirstBytes extends ChannelDuplexHandler {
     private static final String HTTP_2 = "PRI";
 
-    private final @Nullable HttpRelay http;
+    private final @Nullable HttpHandover http;
     private @Nullable PendingWriteQueue greeting;
     private @Nullable ByteBuf seen;
 
     /** @param http serves connections that speak HTTP/1; null to leave them to gRPC, which ends them */
-    FirstBytes(@Nullable HttpRelay http) {
+    FirstBytes(@Nullable HttpHandover http) {
         this.http = http;
     }
 
@@ -61,7 +61,7 @@ final class FirstBytes extends ChannelDuplexHandler {
         }
     }
 
-    private void takeFromGrpc(ChannelHandlerContext context, ByteBuf bytes, HttpRelay relay) {
+    private void takeFromGrpc(ChannelHandlerContext context, ByteBuf bytes, HttpHandover handover) {
         context.channel().config().setAutoRead(false);
         // As if it had been written: after a failure gRPC would close the connection, some seconds later too.
         for (ChannelPromise written = held().remove(); written != null; written = held().remove()) {
@@ -74,7 +74,7 @@ final class FirstBytes extends ChannelDuplexHandler {
             pipeline.removeLast();
         }
         pipeline.remove(this);
-        relay.take(context.channel(), bytes);
+        handover.take(context.channel(), bytes);
     }
 
     @Override

@@ -119,8 +119,8 @@ public final class GrpcPort {
     }
 
     /** Has connections that speak HTTP/1 served, where gRPC would end them. */
-    public GrpcPort passHttp(HttpRelay relay) {
-        open.passHttp(relay);
+    public GrpcPort passHttp(HttpHandover handover) {
+        open.passHttp(handover);
         return this;
     }
 

@@ -12,13 +12,13 @@ import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
-import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.v1.AccessKind;
 import dev.store.raft.access.Demand;
 import dev.store.raft.access.NameSpan;
-import dev.store.server.edge.AnswerMemory;
 import dev.store.server.http.Calls;
+import dev.store.server.http.LargeBodies;
+import dev.store.server.http.WholeAnswers;
 import dev.store.server.records.KnownService;
 import java.io.IOException;
 import java.util.List;
@@ -26,14 +26,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Takes requests below {@code /eureka/}, and writes the answers as Eureka does: XML, or JSON for those who accept it. */
-final class EurekaService implements HttpService {
+final class EurekaService implements WholeAnswers {
     static final String PATH = "/eureka/";
 
     /** The same in front of paths of Eureka's own second version, which changed nothing here. */
     private static final String VERSION = "v2/";
-
-    /** From here on an answer counts as memory that callers hold. */
-    private static final int LARGE_BYTES = 64 << 10;
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -59,7 +56,7 @@ final class EurekaService implements HttpService {
         CompletableFuture<HttpResponse> answer;
         try {
             answer = request.method() == HttpMethod.GET
-                    ? read(context, parts, json)
+                    ? LargeBodies.gather(context, () -> read(context, parts, json))
                     : request.aggregate().thenCompose(whole -> change(context, parts, whole.content()));
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
@@ -112,7 +109,7 @@ final class EurekaService implements HttpService {
     private CompletableFuture<HttpResponse> list(
             ServiceRequestContext context, boolean json, Supplier<HttpData> bytes) {
         return may(context, NameSpan.ALL)
-                .thenApplyAsync(done -> response(bytes.get(), json), context.blockingTaskExecutor());
+                .thenApplyAsync(done -> response(context, bytes.get(), json), context.blockingTaskExecutor());
     }
 
     private CompletableFuture<HttpResponse> application(
@@ -129,13 +126,15 @@ final class EurekaService implements HttpService {
                 if (shown == null) {
                     throw EurekaException.notFound();
                 }
-                return response(bytes(root("instance", shown.json("ADDED")), json), json);
+                return response(context, bytes(root("instance", shown.json("ADDED")), json), json);
             }
             if (found.stream().allMatch(service -> service.instances().isEmpty())) {
                 throw EurekaException.notFound();
             }
             return response(
-                    bytes(root("application", applications.application(Shown.application(name), found)), json), json);
+                    context,
+                    bytes(root("application", applications.application(Shown.application(name), found)), json),
+                    json);
         });
     }
 
@@ -202,14 +201,8 @@ final class EurekaService implements HttpService {
         }
     }
 
-    private static HttpResponse response(HttpData bytes, boolean json) {
-        HttpResponse response =
-                HttpResponse.of(HttpStatus.OK, json ? MediaType.JSON : MediaType.APPLICATION_XML_UTF_8, bytes);
-        if (bytes.length() >= LARGE_BYTES) {
-            AnswerMemory memory = AnswerMemory.ofProcess();
-            AnswerMemory.Held held = memory.hold(bytes.length(), response::abort);
-            var unused = response.whenComplete().whenComplete((done, failure) -> memory.release(held));
-        }
-        return response;
+    private static HttpResponse response(ServiceRequestContext context, HttpData bytes, boolean json) {
+        LargeBodies.need(context, bytes.length());
+        return LargeBodies.send(context, json ? MediaType.JSON : MediaType.APPLICATION_XML_UTF_8, bytes);
     }
 }

@@ -10,7 +10,6 @@ import dev.store.raft.access.Demand;
 import dev.store.server.edge.CertificateName;
 import dev.store.server.edge.Gate;
 import dev.store.server.edge.GrpcPort;
-import dev.store.server.edge.HttpRelay;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
@@ -27,7 +26,6 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -44,11 +42,8 @@ public final class Calls implements AutoCloseable {
     private final Server services;
     private final ManagedChannel channel;
     private final Gate gate;
-    private final Function<ServiceRequestContext, HttpRelay.Caller> origin;
 
-    /** @param origin tells who has sent a request */
-    Calls(GrpcPort grpc, Function<ServiceRequestContext, HttpRelay.Caller> origin) throws IOException {
-        this.origin = origin;
+    Calls(GrpcPort grpc) throws IOException {
         gate = grpc.gate();
         String name = "http-" + UUID.randomUUID();
         services = grpc.startWithin(name);
@@ -57,9 +52,9 @@ public final class Calls implements AutoCloseable {
 
     /** Makes calls in the name of the one who sent a request. */
     public Channel by(ServiceRequestContext request) {
-        HttpRelay.Caller caller = origin.apply(request);
+        Origin caller = Origin.of(request);
         Metadata who = proof(request);
-        who.put(GrpcPort.FOR, address(caller));
+        who.put(GrpcPort.FOR, caller.address());
         putSpan(request, who);
         if (caller.certificateName() != null) {
             who.put(CertificateName.HEADER, caller.certificateName());
@@ -95,7 +90,7 @@ public final class Calls implements AutoCloseable {
     /** Exchanges a password for a token, for who sent a request. */
     CompletableFuture<LoginResponse> logIn(ServiceRequestContext request, LoginRequest login) {
         Metadata from = new Metadata();
-        from.put(GrpcPort.FOR, address(origin.apply(request)));
+        from.put(GrpcPort.FOR, Origin.of(request).address());
         return call(
                 ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(from)),
                 AccessGrpc.getLoginMethod(),
@@ -109,16 +104,16 @@ public final class Calls implements AutoCloseable {
 
     /** The IP address that a request came from. */
     public String from(ServiceRequestContext request) {
-        return address(origin.apply(request));
+        return Origin.of(request).address();
     }
 
     /** Completes with who sent a request, if he may do something for which there is no call; fails if not. */
     public CompletableFuture<Caller> admit(ServiceRequestContext request, Demand demand) {
-        HttpRelay.Caller caller = origin.apply(request);
+        Origin caller = Origin.of(request);
         return gate.admit(
                 proof(request),
                 caller.certificateName(),
-                Caller.anonymous(address(caller), HTTP),
+                Caller.anonymous(caller.address(), HTTP),
                 request.method() + " " + request.path(),
                 demand);
     }
@@ -140,13 +135,6 @@ public final class Calls implements AutoCloseable {
                 headers.put(key, value);
             }
         });
-    }
-
-    private static String address(HttpRelay.Caller caller) {
-        String address = caller.address().getAddress().getHostAddress();
-        // The zone of an address names a network card of this machine.
-        int zone = address.indexOf('%');
-        return zone < 0 ? address : address.substring(0, zone);
     }
 
     @Override

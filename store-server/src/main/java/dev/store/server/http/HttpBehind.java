@@ -1,10 +1,9 @@
 package dev.store.server.http;
 
-import dev.store.server.edge.HttpRelay;
+import dev.store.server.edge.HttpHandover;
+import io.netty.channel.Channel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -24,7 +23,7 @@ public final class HttpBehind implements AutoCloseable {
     private static final int LOOKS = 100;
 
     private final HttpPort routes;
-    private final HttpRelay relay = new HttpRelay(this::address);
+    private final HttpHandover handover = new HttpHandover(this::listener);
     private @Nullable CompletableFuture<HttpServer> server;
     private boolean closed;
 
@@ -47,30 +46,30 @@ public final class HttpBehind implements AutoCloseable {
 
     private void look(BooleanSupplier ready, ScheduledExecutorService timer, int more) {
         if (more == 0 || ready.getAsBoolean()) {
-            var unused = address();
+            var unused = listener();
         } else {
             var unused = timer.schedule(() -> look(ready, timer, more - 1), LOOK.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
     /** Brings connections here. */
-    public HttpRelay relay() {
-        return relay;
+    public HttpHandover handover() {
+        return handover;
     }
 
-    private synchronized CompletableFuture<InetSocketAddress> address() {
+    private synchronized CompletableFuture<Channel> listener() {
         if (closed) {
             return CompletableFuture.failedFuture(new IOException("the node stops"));
         }
         if (server == null || server.isCompletedExceptionally()) {
             server = CompletableFuture.supplyAsync(this::serve, task -> new Thread(task, "store-http-start").start());
         }
-        return server.thenApply(open -> new InetSocketAddress(InetAddress.getLoopbackAddress(), open.port()));
+        return server.thenApply(HttpServer::listener);
     }
 
     private HttpServer serve() {
         try {
-            return routes.startBehind(relay);
+            return routes.startBehind();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

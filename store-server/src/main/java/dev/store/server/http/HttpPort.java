@@ -5,22 +5,23 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.SessionProtocol;
-import com.linecorp.armeria.common.metric.NoopMeterRegistry;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
 import dev.store.api.Limits;
 import dev.store.server.edge.GrpcPort;
-import dev.store.server.edge.HttpRelay;
+import dev.store.server.edge.HttpHandover;
 import dev.store.server.settings.Endpoint;
 import dev.store.server.tls.NodeTls;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.flush.FlushConsolidationHandler;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
@@ -42,6 +43,10 @@ public final class HttpPort {
     private static final int MAX_LINE_BYTES = 4 * Limits.KEY_BYTES;
 
     private static final int MAX_CONNECTIONS = 10_000;
+
+    /** They write large answers, and hold them meanwhile; Armeria would have 200. */
+    private static final int WRITING_THREADS = 4;
+
     private static final Duration IDLE = Duration.ofMinutes(2);
 
     private final List<Guest> guests = new ArrayList<>();
@@ -85,47 +90,43 @@ public final class HttpPort {
      * @throws IOException if the address cannot be listened on
      */
     public HttpServer start(Endpoint listen) throws IOException {
-        DirectCallers callers = new DirectCallers(tls);
-        return start(
-                Server.builder().childChannelPipelineCustomizer(pipeline -> callers.opened(pipeline.channel())),
-                new InetSocketAddress(listen.host(), listen.port()),
-                new Calls(grpc, callers::of));
+        ServerBuilder builder = Server.builder().childChannelPipelineCustomizer(pipeline -> {
+            if (tls != null) {
+                tls.serveHttp(pipeline.channel());
+            }
+        });
+        return start(builder, new InetSocketAddress(listen.host(), listen.port()));
     }
 
     /**
-     * Opens a port on loopback for connections that came to ports that are open without anybody's asking; others are
-     * closed, and web pages are turned away, see {@link NoWebPages}.
-     *
-     * @param relay brings them
+     * Starts a server for connections that are {@linkplain HttpHandover handed over} by ports that are open without anybody's
+     * asking; web pages are turned away, see {@link NoWebPages}. Armeria must listen somewhere: who connects there is sent away.
      */
-    HttpServer startBehind(HttpRelay relay) throws IOException {
-        ServerBuilder builder = Server.builder()
-                .decorator(NoWebPages::new)
-                .childChannelPipelineCustomizer(connection -> {
-                    if (relay.caller((InetSocketAddress) connection.channel().remoteAddress()) == null) {
-                        var unused = connection.channel().close();
-                    }
-                });
-        Calls calls = new Calls(
-                grpc,
-                request -> Objects.requireNonNullElseGet(
-                        relay.caller(request.remoteAddress()),
-                        () -> new HttpRelay.Caller(request.remoteAddress(), null)));
-        return start(builder, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), calls);
+    HttpServer startBehind() throws IOException {
+        ServerBuilder builder = Server.builder().decorator(NoWebPages::new).childChannelPipelineCustomizer(pipeline -> {
+            if (!HttpHandover.hasBrought(pipeline.channel())) {
+                var unused = pipeline.channel().close();
+            }
+        });
+        return start(builder, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
 
-    private HttpServer start(ServerBuilder builder, InetSocketAddress listen, Calls calls) throws IOException {
+    private HttpServer start(ServerBuilder builder, InetSocketAddress listen) throws IOException {
+        Calls calls = new Calls(grpc);
+        PromptLoops accepting = new PromptLoops("store-http-accept");
         builder.port(listen, SessionProtocol.HTTP)
-                .bossGroupFactory(PromptLoops::new)
+                .bossGroupFactory(name -> accepting)
                 .workerGroup(new PromptLoops("store-http"), true)
+                .childChannelPipelineCustomizer(HttpPort::flushTogether)
+                .blockingTaskExecutor(WRITING_THREADS)
                 .maxRequestLength(LongRequests.MOST_DROPPED_BYTES)
                 .http1MaxInitialLineLength(MAX_LINE_BYTES)
                 .maxNumConnections(MAX_CONNECTIONS)
                 .idleTimeout(IDLE)
                 .gracefulShutdownTimeout(Duration.ZERO, HttpServer.END)
                 .disableServerHeader()
-                // Nobody reads them, and a second server would complain of the first one's.
-                .meterRegistry(NoopMeterRegistry.get());
+                // Nobody reads them: one without members keeps nothing. In a shared one a second server would complain.
+                .meterRegistry(new CompositeMeterRegistry());
         decorators.forEach(builder::decorator);
         builder.decorator(service -> new LongRequests(service, MAX_REQUEST_BYTES));
         Routes routes = new Routes(builder, calls).add("/health", health());
@@ -141,7 +142,15 @@ public final class HttpPort {
                             + ": cannot be listened on: " + e.getCause(),
                     e);
         }
-        return new HttpServer(server, calls);
+        return new HttpServer(server, accepting.listener(), calls);
+    }
+
+    /** Armeria flushes the head of an answer by itself; a write to a socket is a seventh of what a small answer costs. */
+    private static void flushTogether(ChannelPipeline handlers) {
+        handlers.replace(
+                FlushConsolidationHandler.class,
+                null,
+                new FlushConsolidationHandler(FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true));
     }
 
     /** As etcd tells it. */

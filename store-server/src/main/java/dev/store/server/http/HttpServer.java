@@ -1,6 +1,7 @@
 package dev.store.server.http;
 
 import com.linecorp.armeria.server.Server;
+import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -16,16 +17,23 @@ public final class HttpServer implements AutoCloseable {
     static final Duration END = Duration.ofSeconds(2);
 
     private final Server server;
+    private final Channel listener;
     private final Calls calls;
 
-    HttpServer(Server server, Calls calls) {
+    HttpServer(Server server, Channel listener, Calls calls) {
         this.server = server;
+        this.listener = listener;
         this.calls = calls;
     }
 
     /** The port that is open. */
     public int port() {
         return server.activeLocalPort();
+    }
+
+    /** What accepts its connections. */
+    Channel listener() {
+        return listener;
     }
 
     @Override

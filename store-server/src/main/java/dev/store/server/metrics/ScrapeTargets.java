@@ -1,12 +1,13 @@
 package dev.store.server.metrics;
 
+import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
-import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.QueryParams;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.DiscoveryGrpc.DiscoveryBlockingStub;
 import dev.store.api.v1.Instance;
@@ -20,13 +21,12 @@ import dev.store.api.v1.ServiceSummary;
 import dev.store.server.http.Calls;
 import dev.store.server.http.Guest;
 import dev.store.server.http.HttpErrors;
+import dev.store.server.http.LargeBodies;
 import dev.store.server.http.Routes;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -62,31 +62,30 @@ public final class ScrapeTargets implements Guest {
         }
         // Made in the name of who asks, so that he sees what he may see.
         DiscoveryBlockingStub services = DiscoveryGrpc.newBlockingStub(store.by(context));
-        return HttpResponse.of(CompletableFuture.supplyAsync(
-                () -> answer(services.withDeadlineAfter(PATIENCE), wanted, !passing.equals("false")),
-                context.blockingTaskExecutor()));
+        return HttpResponse.of(LargeBodies.gather(
+                        context,
+                        () -> CompletableFuture.supplyAsync(
+                                () -> answer(context, services.withDeadlineAfter(PATIENCE), !passing.equals("false")),
+                                context.blockingTaskExecutor()))
+                .exceptionally(failure -> HttpErrors.answer(
+                        GrpcErrors.toGrpc(GrpcErrors.unwrap(failure)).getStatus())));
     }
 
     private static HttpResponse invalid(String message) {
         return HttpErrors.answer(Status.Code.INVALID_ARGUMENT, message);
     }
 
-    private static HttpResponse answer(DiscoveryBlockingStub services, QueryParams wanted, boolean passing) {
+    private static HttpResponse answer(ServiceRequestContext context, DiscoveryBlockingStub services, boolean passing) {
+        QueryParams wanted = context.queryParams();
         String namespace = wanted.get("namespace", "");
         TargetGroups groups = new TargetGroups(namespace.isEmpty() ? "default" : namespace);
-        try {
-            List<String> names = wanted.getAll("service");
-            for (String service : names.isEmpty() ? all(services, namespace) : names) {
-                groups.add(instances(services, namespace, service, wanted.getAll("tag")), passing);
-            }
-        } catch (StatusRuntimeException e) {
-            Status status = e.getStatus();
-            return HttpErrors.answer(
-                    status.getCode(),
-                    Objects.requireNonNullElse(
-                            status.getDescription(), status.getCode().name()));
+        List<String> names = wanted.getAll("service");
+        for (String service : names.isEmpty() ? all(services, namespace) : names) {
+            groups.add(instances(services, namespace, service, wanted.getAll("tag")), passing);
         }
-        return HttpResponse.of(HttpStatus.OK, MediaType.JSON, groups.json());
+        HttpData json = HttpData.wrap(groups.json());
+        LargeBodies.need(context, json.length());
+        return LargeBodies.send(context, MediaType.JSON, json);
     }
 
     /** In pages, as there may be more than one answer can hold. */

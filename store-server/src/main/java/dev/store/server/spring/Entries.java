@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 
 /**
@@ -36,13 +37,17 @@ record Entries(Channel store, String namespace, String group, ConfigInstance rea
     private static final long MAX_BYTES = 8L << 20;
     private static final int TRIES = 5;
 
-    /** Completes with those that exist of some names, in that order, as they were at one moment. */
-    CompletableFuture<List<ConfigEntry>> read(List<String> names) {
+    /**
+     * Completes with those that exist of some names, in that order, as they were at one moment.
+     *
+     * @param size is told how many bytes they have before they are read, and may refuse that by throwing
+     */
+    CompletableFuture<List<ConfigEntry>> read(List<String> names, LongConsumer size) {
         List<String> endless = names.stream()
                 .flatMap(name -> ENDINGS.stream().map(ending -> name + ending))
                 .filter(name -> isName(group) && isName(name))
                 .toList();
-        return versions(endless).thenCompose(seen -> read(endless, seen, 1));
+        return versions(endless, size).thenCompose(seen -> read(endless, seen, 1));
     }
 
     private static boolean isName(String name) {
@@ -52,7 +57,7 @@ record Entries(Channel store, String namespace, String group, ConfigInstance rea
     /** What is released together is seen together: if a version has changed meanwhile, all are read again. */
     private CompletableFuture<List<ConfigEntry>> read(List<String> names, Map<String, Long> seen, int tries) {
         return contents(new ArrayList<>(seen.keySet()), new ArrayList<>(), 0)
-                .thenCompose(entries -> versions(names).thenCompose(now -> {
+                .thenCompose(entries -> versions(names, bytes -> {}).thenCompose(now -> {
                     boolean still = now.equals(seen)
                             && entries.stream()
                                     .allMatch(entry ->
@@ -70,7 +75,7 @@ record Entries(Channel store, String namespace, String group, ConfigInstance rea
     }
 
     /** The versions of those that exist. */
-    private CompletableFuture<Map<String, Long>> versions(List<String> names) {
+    private CompletableFuture<Map<String, Long>> versions(List<String> names, LongConsumer size) {
         List<CompletableFuture<ConfigEntry>> asked = names.stream()
                 .map(name -> get(request(name).setMetadataOnly(true)))
                 .toList();
@@ -85,6 +90,7 @@ record Entries(Channel store, String namespace, String group, ConfigInstance rea
                 }
             }
             bounded(bytes);
+            size.accept(bytes);
             return versions;
         });
     }

@@ -4,14 +4,13 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
-import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.RequestHeaders;
-import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
@@ -21,12 +20,14 @@ import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigInstance;
 import dev.store.server.http.Calls;
 import dev.store.server.http.HttpErrors;
+import dev.store.server.http.LargeBodies;
+import dev.store.server.http.WholeAnswers;
 import io.grpc.Status;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Takes requests below {@code /spring/}, as a server of Spring Cloud Config does. */
-final class SpringService implements HttpService {
+final class SpringService implements WholeAnswers {
     static final String PATH = "/spring/";
 
     /** The group of applications that name no label. */
@@ -72,14 +73,16 @@ final class SpringService implements HttpService {
                 wanted.label().isEmpty() ? GROUP : wanted.label(),
                 reader(headers));
         boolean resolve = !"false".equals(context.queryParam("resolvePlaceholders"));
-        return entries.read(wanted.names()).thenCompose(found -> {
+        CompletableFuture<List<ConfigEntry>> read = LargeBodies.gather(
+                context, () -> entries.read(wanted.names(), bytes -> LargeBodies.need(context, bytes)));
+        return read.thenCompose(found -> {
             if (!found.isEmpty() || wanted.label().isEmpty()) {
-                return CompletableFuture.completedFuture(written(wanted, found, resolve));
+                return CompletableFuture.completedFuture(written(context, wanted, found, resolve));
             }
             // Who names several labels goes on to the next one if there is no such label.
             return entries.exist()
                     .thenApply(exists -> exists
-                            ? written(wanted, found, resolve)
+                            ? written(context, wanted, found, resolve)
                             : HttpErrors.answer(
                                     Status.Code.NOT_FOUND,
                                     "label: " + wanted.label() + " (expected: a group with configuration)"));
@@ -104,13 +107,14 @@ final class SpringService implements HttpService {
         return reader.build();
     }
 
-    private static HttpResponse written(Wanted wanted, List<ConfigEntry> entries, boolean resolve) {
+    private static HttpResponse written(
+            ServiceRequestContext context, Wanted wanted, List<ConfigEntry> entries, boolean resolve) {
         List<PropertySource> sources = PropertySource.of(entries, wanted.profiles());
         return switch (wanted.form()) {
-            case SOURCES -> json(sources(wanted, entries, sources));
-            case JSON -> json(Written.tree(Merged.of(sources, resolve)));
-            case PROPERTIES -> text(Written.properties(Merged.of(sources, resolve)));
-            case YML, YAML -> text(Written.yaml(Merged.of(sources, resolve)));
+            case SOURCES -> json(context, sources(wanted, entries, sources));
+            case JSON -> json(context, Written.tree(Merged.of(sources, resolve)));
+            case PROPERTIES -> text(context, Written.properties(Merged.of(sources, resolve)));
+            case YML, YAML -> text(context, Written.yaml(Merged.of(sources, resolve)));
         };
     }
 
@@ -140,18 +144,15 @@ final class SpringService implements HttpService {
         return json;
     }
 
-    private static HttpResponse json(Object tree) {
+    private static HttpResponse json(ServiceRequestContext context, Object tree) {
         try {
-            return HttpResponse.of(
-                    HttpStatus.OK,
-                    MediaType.JSON,
-                    com.linecorp.armeria.common.HttpData.wrap(JSON.writeValueAsBytes(tree)));
+            return LargeBodies.send(context, MediaType.JSON, HttpData.wrap(JSON.writeValueAsBytes(tree)));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("an answer cannot be written as JSON", e);
         }
     }
 
-    private static HttpResponse text(String text) {
-        return HttpResponse.of(HttpStatus.OK, MediaType.PLAIN_TEXT_UTF_8, text);
+    private static HttpResponse text(ServiceRequestContext context, String text) {
+        return LargeBodies.send(context, MediaType.PLAIN_TEXT_UTF_8, HttpData.ofUtf8(text));
     }
 }

@@ -7,7 +7,7 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import dev.store.server.edge.Gate;
 import dev.store.server.edge.GrpcPort;
-import dev.store.server.edge.RelayedPort;
+import dev.store.server.edge.HandoverPort;
 import dev.store.server.settings.ClientSettings;
 import dev.store.server.settings.Endpoint;
 import dev.store.server.testing.EventLoops;
@@ -34,7 +34,7 @@ class HttpPortTest {
     private final HttpClient client = HttpClient.newHttpClient();
     private final EventLoops loops = new EventLoops();
     private HttpBehind server;
-    private RelayedPort port;
+    private HandoverPort port;
 
     @BeforeEach
     void start() throws IOException {
@@ -42,8 +42,10 @@ class HttpPortTest {
                 ANY, ANY, 10, 10, Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofSeconds(5));
         server = new HttpBehind(new HttpPort(new GrpcPort(settings, loops.group(), 1 << 20, Gate.open()), () -> false)
                 .add((routes, store) -> routes.add(
-                        "/ping", (context, request) -> HttpResponse.of(HttpStatus.OK, MediaType.PLAIN_TEXT, "pong"))));
-        port = RelayedPort.open(ANY, null, server.relay(), loops.group());
+                                "/ping",
+                                (context, request) -> HttpResponse.of(HttpStatus.OK, MediaType.PLAIN_TEXT, "pong"))
+                        .add("/who", (context, request) -> HttpResponse.of(store.from(context) + ";"))));
+        port = HandoverPort.open(ANY, null, server.handover(), loops.group());
     }
 
     @AfterEach
@@ -79,7 +81,7 @@ class HttpPortTest {
         var answer = get("/pong");
 
         assertThat(answer.statusCode()).isEqualTo(404);
-        assertThat(answer.body()).contains("path: /pong (expected: one of /health, /ping)");
+        assertThat(answer.body()).contains("path: /pong (expected: one of /health, /ping, /who)");
         assertThat(answer.headers().firstValue("x-content-type-options")).hasValue("nosniff");
     }
 
@@ -100,6 +102,30 @@ class HttpPortTest {
             out.write(body);
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }
+    }
+
+    @Test
+    void aConnectionIsHandedOverWithItsAddressAndAllThatItHasSent() throws IOException {
+        String request = "GET /who HTTP/1.1\r\nHost: store\r\n";
+        for (int i = 0; i < 100; i++) {
+            try (Socket socket =
+                    new Socket(InetAddress.getLoopbackAddress(), port.port(), InetAddress.getByName("127.0.0.7"), 0)) {
+                socket.getOutputStream()
+                        .write((request + "\r\n" + request + "Connection: close\r\n\r\n")
+                                .getBytes(StandardCharsets.US_ASCII));
+
+                assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                        .containsSubsequence("127.0.0.7;", "127.0.0.7;");
+            }
+        }
+    }
+
+    @Test
+    void whoComesWhenTheServerHasEndedIsSentAway() throws Exception {
+        assertThat(get("/ping").body()).isEqualTo("pong");
+        server.close();
+
+        assertThat(post("/ping", "Content-Length: 0", new byte[0])).isEmpty();
     }
 
     @Test

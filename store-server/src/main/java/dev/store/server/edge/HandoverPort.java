@@ -17,12 +17,12 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /** A port all of whose connections go to the HTTP server of this process. It costs nothing until somebody connects. */
-public final class RelayedPort implements AutoCloseable {
+public final class HandoverPort implements AutoCloseable {
     private static final int PATIENCE_SECONDS = 10;
 
     private final Channel listener;
 
-    private RelayedPort(Channel listener) {
+    private HandoverPort(Channel listener) {
         this.listener = listener;
     }
 
@@ -30,10 +30,11 @@ public final class RelayedPort implements AutoCloseable {
      * Opens one.
      *
      * @param tls null without encryption
-     * @param eventLoops accept connections and pass on what they bring
+     * @param eventLoops accept connections, and keep them until they speak
      * @throws IOException if the address cannot be listened on
      */
-    public static RelayedPort open(Endpoint listen, @Nullable NodeTls tls, HttpRelay relay, EventLoopGroup eventLoops)
+    public static HandoverPort open(
+            Endpoint listen, @Nullable NodeTls tls, HttpHandover handover, EventLoopGroup eventLoops)
             throws IOException {
         ChannelFuture bound = new ServerBootstrap()
                 .group(eventLoops)
@@ -45,7 +46,7 @@ public final class RelayedPort implements AutoCloseable {
                         if (tls != null) {
                             tls.serveHttp(connection);
                         }
-                        connection.pipeline().addLast(new Caller(relay));
+                        connection.pipeline().addLast(new Caller(handover));
                     }
                 })
                 .bind(new InetSocketAddress(listen.host(), listen.port()))
@@ -54,7 +55,7 @@ public final class RelayedPort implements AutoCloseable {
             throw new IOException(
                     "http listen address " + listen + ": cannot be listened on: " + bound.cause(), bound.cause());
         }
-        return new RelayedPort(bound.channel());
+        return new HandoverPort(bound.channel());
     }
 
     /** The port that is open. */
@@ -69,18 +70,18 @@ public final class RelayedPort implements AutoCloseable {
 
     /** Waits until somebody speaks, by when it is known who he is. */
     private static final class Caller extends ReadTimeoutHandler {
-        private final HttpRelay relay;
+        private final HttpHandover handover;
 
-        Caller(HttpRelay relay) {
+        Caller(HttpHandover handover) {
             super(PATIENCE_SECONDS);
-            this.relay = relay;
+            this.handover = handover;
         }
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object bytes) {
             context.channel().config().setAutoRead(false);
             context.pipeline().remove(this);
-            relay.take(context.channel(), (ByteBuf) bytes);
+            handover.take(context.channel(), (ByteBuf) bytes);
         }
 
         @Override
