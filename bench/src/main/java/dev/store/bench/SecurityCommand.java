@@ -4,6 +4,7 @@ import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.ChangeUserRequest;
 import dev.store.api.v1.LoginRequest;
 import dev.store.bench.cluster.CommandCluster;
+import dev.store.bench.compare.BlockOrder;
 import dev.store.bench.figures.Grid;
 import dev.store.bench.figures.Measurement;
 import dev.store.bench.load.Connections;
@@ -46,10 +47,14 @@ final class SecurityCommand implements Callable<Integer> {
     @Option(names = "--blocks", description = "How often each is measured.")
     private int blocks = 3;
 
-    @Option(
-            names = "--seconds",
-            description = "How long each time; three times as long before, while the clusters are cold.")
+    @Option(names = "--seconds", description = "How long each time.")
     private int seconds = 10;
+
+    @Option(
+            names = "--warmup",
+            description =
+                    "Seconds of each work on each cluster before it is measured: the JVMs compile for a minute or two.")
+    private int warmUp = 90;
 
     @Option(names = "--clients", description = "Logical clients.")
     private int clients = 64;
@@ -58,7 +63,8 @@ final class SecurityCommand implements Callable<Integer> {
     private int logins = 1_000;
 
     private final Map<String, List<Measurement>> found = new TreeMap<>();
-    private Duration length = Duration.ZERO;
+
+    private record Side(String name, Connections connections, CommandCluster cluster) {}
 
     @Override
     public Integer call() {
@@ -68,24 +74,14 @@ final class SecurityCommand implements Callable<Integer> {
             Proof proof = new Proof(secured.authorities(), null, null, secured.token());
             try (Connections plain = new Connections(open.endpoints(), 8, 2);
                     Connections encrypted = new Connections(secured.endpoints(), 8, 2, proof)) {
-                for (int block = 0; block <= blocks; block++) {
-                    // Encryption is much code, which the JVM compiles first.
-                    length = Duration.ofSeconds(block == 0 ? 3L * seconds : seconds);
-                    for (String workload : List.of("put", "get")) {
-                        boolean openFirst = block % 2 == 0;
-                        measure(
-                                openFirst ? OPEN : SECURED,
-                                workload,
-                                openFirst ? plain : encrypted,
-                                openFirst ? open : secured);
-                        measure(
-                                openFirst ? SECURED : OPEN,
-                                workload,
-                                openFirst ? encrypted : plain,
-                                openFirst ? secured : open);
+                Side without = new Side(OPEN, plain, open);
+                Side with = new Side(SECURED, encrypted, secured);
+                for (String workload : List.of("get", "put")) {
+                    for (Side side : List.of(without, with)) {
+                        run(workload, side, warmUp);
                     }
-                    if (block == 0) {
-                        found.clear();
+                    for (int block = 1; block <= blocks; block++) {
+                        BlockOrder.of(List.of(without, with), block).forEach(side -> measure(workload, side));
                     }
                 }
                 whileOthersLogIn(encrypted, secured);
@@ -95,13 +91,17 @@ final class SecurityCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void measure(String name, String workload, Connections connections, CommandCluster cluster) {
-        Driver driver = new Driver(new Servers(cluster.pids(), cluster.folder()), System.err);
+    private void measure(String workload, Side side) {
+        found.computeIfAbsent(workload + ", " + side.name, first -> new ArrayList<>())
+                .addAll(run(workload, side, seconds));
+    }
+
+    private List<Measurement> run(String workload, Side side, int length) {
+        Driver driver = new Driver(new Servers(side.cluster.pids(), side.cluster.folder()), System.err);
         LoadSettings settings = LoadSettings.standard(10_000, 256, 0);
-        Plan plan = new Plan(clients, 0, Duration.ofSeconds(2), length, Duration.ZERO);
-        try (Workload load = Workloads.named(workload, connections, settings, clients, driver)) {
-            found.computeIfAbsent(workload + ", " + name, first -> new ArrayList<>())
-                    .addAll(driver.run(load, plan));
+        Plan plan = new Plan(clients, 0, Duration.ofSeconds(2), Duration.ofSeconds(length), Duration.ZERO);
+        try (Workload load = Workloads.named(workload, side.connections, settings, clients, driver)) {
+            return driver.run(load, plan);
         }
     }
 
@@ -119,25 +119,27 @@ final class SecurityCommand implements Callable<Integer> {
         LoginRequest login =
                 LoginRequest.newBuilder().setUser("bench").setPassword(PASSWORD).build();
         AtomicLong answered = new AtomicLong();
+        Runnable logIn = () -> {
+            var unused = connections.ask(1, AccessGrpc.getLoginMethod(), login).thenRun(answered::incrementAndGet);
+        };
+        Side with = new Side(SECURED + LOGINS, connections, cluster);
+        // The first logins have the JVMs compile the way of a change anew.
+        whileRepeating(logIn, () -> run("put", with, warmUp));
         for (int block = 0; block < blocks; block++) {
-            measure(SECURED + ", again", "put", connections, cluster);
-            ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-            var unused = timer.scheduleAtFixedRate(
-                    () -> {
-                        var ignored = connections
-                                .ask(1, AccessGrpc.getLoginMethod(), login)
-                                .thenRun(answered::incrementAndGet);
-                    },
-                    0,
-                    TimeUnit.MINUTES.toMicros(1) / logins,
-                    TimeUnit.MICROSECONDS);
-            try {
-                measure(SECURED + LOGINS, "put", connections, cluster);
-            } finally {
-                timer.shutdownNow();
-            }
+            measure("put", new Side(SECURED + ", again", connections, cluster));
+            whileRepeating(logIn, () -> measure("put", with));
         }
         System.err.printf(Locale.ROOT, "bench: %d logins were answered%n", answered.get());
+    }
+
+    private void whileRepeating(Runnable logIn, Runnable work) {
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        var unused = timer.scheduleAtFixedRate(logIn, 0, TimeUnit.MINUTES.toMicros(1) / logins, TimeUnit.MICROSECONDS);
+        try {
+            work.run();
+        } finally {
+            timer.shutdownNow();
+        }
     }
 
     private List<List<String>> rows() {

@@ -16,7 +16,9 @@ public final class Waiting {
     private static final int WAIT_FOR_EACH = 10;
     private static final int CHANGES = 50;
     private static final int THREADS = 1;
-    private static final int SETTLE_SECONDS = 8;
+
+    /** A JVM compiles for some ten seconds what the queries have run on their way in. */
+    private static final int SETTLE_SECONDS = 20;
 
     private final Cluster cluster;
     private final Duration length;
