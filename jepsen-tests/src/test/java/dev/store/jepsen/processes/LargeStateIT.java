@@ -67,7 +67,8 @@ class LargeStateIT {
 
     @Test
     void membersAreGivenTheStateUnderSteadyWritesAndNobodyElseStallsOrEnds() {
-        String all = (PREPARED_KEYS == 0 ? "" : "added,added,away,") + "wiped,added,replaced";
+        String small = Boolean.getBoolean("store.long") ? "wiped,added,replaced" : "replaced";
+        String all = PREPARED_KEYS == 0 ? small : "added,added,away,wiped,added,replaced";
         List<Step> steps = Stream.of(System.getProperty("store.steps", all).split(",", -1))
                 .map(name -> Step.valueOf(name.toUpperCase(Locale.ROOT)))
                 .toList();

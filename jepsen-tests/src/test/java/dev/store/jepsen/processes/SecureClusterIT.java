@@ -31,6 +31,9 @@ class SecureClusterIT {
                         folder.resolve("home").toString(),
                         "STORE_LOCAL_DIR",
                         folder.resolve("cluster").toString(),
+                        // The nodes end before the optimizing compiler has paid for the cores that it takes.
+                        "STORE_SERVER_JVM_OPTS",
+                        "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1",
                         "PATH",
                         System.getenv("PATH")));
         port = StoreCommand.freeBasePort();
