@@ -5,6 +5,7 @@ import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
+import dev.store.server.http.Calls;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
@@ -62,28 +63,20 @@ record Ask(
 
     /** Makes a call with one answer. */
     <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request) {
-        CompletableFuture<A> answer = new CompletableFuture<>();
-        ClientCalls.asyncUnaryCall(
+        return Calls.call(
                 store.newCall(method, options().withDeadlineAfter(CALL_LIMIT.toMillis(), TimeUnit.MILLISECONDS)),
-                request,
-                new Each<A>(answer::complete, answer) {
-                    @Override
-                    public void onCompleted() {
-                        // Has been answered.
-                    }
-                });
-        return answer;
+                request);
+    }
+
+    /** The same for a read, which the member gives up by itself: a deadline would cost a twentieth of a resolve. */
+    <Q, A> CompletableFuture<A> look(MethodDescriptor<Q, A> method, Q request) {
+        return Calls.call(store.newCall(method, options()), request);
     }
 
     /** Makes a call with many answers; completes after the last one. */
     <Q, A> CompletableFuture<Void> stream(MethodDescriptor<Q, A> method, Q request, Consumer<A> each) {
         CompletableFuture<Void> end = new CompletableFuture<>();
-        ClientCalls.asyncServerStreamingCall(store.newCall(method, options()), request, new Each<A>(each, end) {
-            @Override
-            public void onCompleted() {
-                end.complete(null);
-            }
-        });
+        ClientCalls.asyncServerStreamingCall(store.newCall(method, options()), request, new Each<>(each, end));
         return end;
     }
 
@@ -92,28 +85,25 @@ record Ask(
         return CallOptions.DEFAULT.withExecutor(context.eventLoop());
     }
 
-    private abstract static class Each<A> implements StreamObserver<A> {
-        private final Consumer<A> each;
-        private final CompletableFuture<?> failed;
-
-        Each(Consumer<A> each, CompletableFuture<?> failed) {
-            this.each = each;
-            this.failed = failed;
-        }
-
+    private record Each<A>(Consumer<A> each, CompletableFuture<Void> end) implements StreamObserver<A> {
         @Override
         public void onNext(A message) {
             try {
                 each.accept(message);
             } catch (RuntimeException e) {
-                failed.completeExceptionally(e);
+                end.completeExceptionally(e);
                 throw Status.CANCELLED.withCause(e).asRuntimeException();
             }
         }
 
         @Override
         public void onError(Throwable failure) {
-            failed.completeExceptionally(failure);
+            end.completeExceptionally(failure);
+        }
+
+        @Override
+        public void onCompleted() {
+            end.complete(null);
         }
     }
 }

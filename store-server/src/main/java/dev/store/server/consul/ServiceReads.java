@@ -70,7 +70,7 @@ final class ServiceReads {
                 .setService(service)
                 .setEvery(true)
                 .build();
-        return ask.call(DiscoveryGrpc.getResolveMethod(), request).thenApply(response -> {
+        return ask.look(DiscoveryGrpc.getResolveMethod(), request).thenApply(response -> {
             LargeBodies.need(ask.context(), weight(response.getInstancesList()));
             return new Found(
                     response.getInstancesList(),
@@ -88,7 +88,7 @@ final class ServiceReads {
                 .setService(service)
                 .setVersion(NO_VERSION)
                 .build();
-        return ask.call(DiscoveryGrpc.getResolveMethod(), request)
+        return ask.look(DiscoveryGrpc.getResolveMethod(), request)
                 .thenApply(response -> new Found(
                         List.of(),
                         List.of(service),
@@ -104,7 +104,7 @@ final class ServiceReads {
                 .setRead(read)
                 .setService("-")
                 .build();
-        return ask.call(DiscoveryGrpc.getResolveMethod(), fresh)
+        return ask.look(DiscoveryGrpc.getResolveMethod(), fresh)
                 .thenCompose(response -> LargeBodies.gather(
                         ask.context(), () -> all(ask, response.getHeader().getRevision())));
     }

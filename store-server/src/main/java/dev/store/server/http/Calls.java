@@ -12,6 +12,7 @@ import dev.store.server.edge.Gate;
 import dev.store.server.edge.GrpcPort;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -64,26 +65,30 @@ public final class Calls implements AutoCloseable {
 
     /** Makes a call with one answer. */
     public static <Q, A> CompletableFuture<A> call(Channel channel, MethodDescriptor<Q, A> method, Q message) {
-        CompletableFuture<A> answer = new CompletableFuture<>();
-        ClientCalls.asyncUnaryCall(
+        return call(
                 channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(LIMIT_SECONDS, TimeUnit.SECONDS)),
-                message,
-                new StreamObserver<A>() {
-                    @Override
-                    public void onNext(A value) {
-                        answer.complete(value);
-                    }
+                message);
+    }
 
-                    @Override
-                    public void onError(Throwable failure) {
-                        answer.completeExceptionally(failure);
-                    }
+    /** The same with a call that has options of its own, and was not started. */
+    public static <Q, A> CompletableFuture<A> call(ClientCall<Q, A> call, Q message) {
+        CompletableFuture<A> answer = new CompletableFuture<>();
+        ClientCalls.asyncUnaryCall(call, message, new StreamObserver<A>() {
+            @Override
+            public void onNext(A value) {
+                answer.complete(value);
+            }
 
-                    @Override
-                    public void onCompleted() {
-                        // Has been answered.
-                    }
-                });
+            @Override
+            public void onError(Throwable failure) {
+                answer.completeExceptionally(failure);
+            }
+
+            @Override
+            public void onCompleted() {
+                // Has been answered.
+            }
+        });
         return answer;
     }
 

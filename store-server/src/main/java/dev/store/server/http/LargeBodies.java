@@ -96,14 +96,19 @@ public final class LargeBodies {
 
     /** The answer to a request, whose turn ends with it. */
     public static HttpResponse send(ServiceRequestContext request, ResponseHeaders headers, HttpData body) {
-        if (body.length() >= BYTES) {
+        hold(request, body.length());
+        return HttpResponse.of(headers, body);
+    }
+
+    /** The same for who writes an answer of so many bytes by itself. */
+    public static void hold(ServiceRequestContext request, int bytes) {
+        if (bytes >= BYTES) {
             AnswerMemory memory = AnswerMemory.ofProcess();
-            AnswerMemory.Held held = memory.hold(body.length(), () -> cutOff(request));
-            // The response itself is complete as soon as the connection's buffer has it; the log when that is written.
+            AnswerMemory.Held held = memory.hold(bytes, () -> cutOff(request));
+            // A response is complete as soon as the connection's buffer has it; the log when that is written.
             var unused = request.log().whenComplete().thenRun(() -> memory.release(held));
             TURNS.leave(request);
         }
-        return HttpResponse.of(headers, body);
     }
 
     private static void cutOff(ServiceRequestContext request) {

@@ -12,10 +12,12 @@ import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import dev.store.server.edge.AnswerMemory;
+import dev.store.api.error.GrpcErrors;
+import dev.store.server.etcd.v3.KVGrpc;
 import dev.store.server.etcd.v3.WatchGrpc;
 import dev.store.server.http.Calls;
 import dev.store.server.http.HttpErrors;
+import dev.store.server.http.LargeBodies;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
@@ -65,12 +67,19 @@ final class EtcdGateway implements HttpService {
         } catch (IllegalArgumentException e) {
             return HttpErrors.answer(Status.Code.INVALID_ARGUMENT, Objects.requireNonNullElse(e.getMessage(), "body"));
         }
-        // Answers are written as JSON, which must not hold up the threads that they come from.
-        ClientCall<Message, Message> call =
-                store.by(context).newCall(method, CallOptions.DEFAULT.withExecutor(context.eventLoop()));
+        if (method.getFullMethodName().equals(KVGrpc.getRangeMethod().getFullMethodName())) {
+            // The only one whose answer may have more than 4 MiB, and that may be made again.
+            return whole(LargeBodies.gather(context, () -> Calls.call(newCall(context, method), requests.get(0))
+                    .thenCompose(answer -> {
+                        LargeBodies.need(context, answer.getSerializedSize());
+                        return written(context, answer);
+                    })));
+        }
+        ClientCall<Message, Message> call = newCall(context, method);
         HttpResponse response =
                 switch (method.getType()) {
-                    case UNARY -> one(context, call, requests.get(0));
+                    case UNARY ->
+                        whole(Calls.call(call, requests.get(0)).thenCompose(answer -> written(context, answer)));
                     default -> stream(method, call, requests);
                 };
         // Whoever goes away gives the call up: a lock that is waited for must not be taken for nobody.
@@ -82,40 +91,31 @@ final class EtcdGateway implements HttpService {
         return response;
     }
 
-    private static HttpResponse one(ServiceRequestContext context, ClientCall<Message, Message> call, Message request) {
-        CompletableFuture<HttpResponse> answer = new CompletableFuture<>();
-        ClientCalls.asyncUnaryCall(call, request, new StreamObserver<>() {
-            @Override
-            public void onNext(Message message) {
-                if (message.getSerializedSize() < LARGE_BYTES) {
-                    answer.complete(whole(message));
-                } else {
-                    // Would hold up all connections of the node.
-                    context.blockingTaskExecutor().execute(() -> answer.complete(whole(message)));
-                }
-            }
-
-            @Override
-            public void onError(Throwable failure) {
-                Status status = Status.fromThrowable(failure);
-                answer.complete(HttpErrors.answer(status.getCode(), text(status)));
-            }
-
-            @Override
-            public void onCompleted() {
-                // Has been answered.
-            }
-        });
-        return HttpResponse.of(answer);
+    /** Answers are written as JSON, which must not hold up the threads that they come from. */
+    private ClientCall<Message, Message> newCall(
+            ServiceRequestContext context, MethodDescriptor<Message, Message> method) {
+        return store.by(context).newCall(method, CallOptions.DEFAULT.withExecutor(context.eventLoop()));
     }
 
-    private static HttpResponse whole(Message message) {
+    private static HttpResponse whole(CompletableFuture<HttpResponse> answer) {
+        return HttpResponse.of(answer.exceptionally(failure -> {
+            Status status = GrpcErrors.toGrpc(failure).getStatus();
+            return HttpErrors.answer(status.getCode(), text(status));
+        }));
+    }
+
+    private static CompletableFuture<HttpResponse> written(ServiceRequestContext context, Message message) {
+        // A large one would hold up all connections of the node.
+        return message.getSerializedSize() < LARGE_BYTES
+                ? CompletableFuture.completedFuture(write(context, message))
+                : CompletableFuture.supplyAsync(() -> write(context, message), context.blockingTaskExecutor());
+    }
+
+    private static HttpResponse write(ServiceRequestContext context, Message message) {
         List<HttpData> parts = JsonMessages.encode(message);
         int bytes = parts.stream().mapToInt(HttpData::length).sum();
+        LargeBodies.hold(context, bytes);
         HttpResponseWriter out = HttpResponse.streaming();
-        AnswerMemory memory = AnswerMemory.ofProcess();
-        AnswerMemory.Held held = memory.hold(bytes, out::abort);
-        var unused = out.whenComplete().whenComplete((done, failure) -> memory.release(held));
         // Fails if the caller has gone.
         boolean wanted = out.tryWrite(ResponseHeaders.builder(HttpStatus.OK)
                 .contentType(MediaType.JSON)
