@@ -128,6 +128,7 @@ public final class HttpPort {
                 // Nobody reads them: one without members keeps nothing. In a shared one a second server would complain.
                 .meterRegistry(new CompositeMeterRegistry());
         decorators.forEach(builder::decorator);
+        builder.decorator(RequestMemory::new);
         builder.decorator(service -> new LongRequests(service, MAX_REQUEST_BYTES));
         Routes routes = new Routes(builder, calls).add("/health", health());
         guests.forEach(guest -> guest.open(routes, calls));

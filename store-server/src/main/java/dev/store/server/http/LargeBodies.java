@@ -49,8 +49,13 @@ public final class LargeBodies {
     public static <T> CompletableFuture<T> gather(ServiceRequestContext request, Supplier<CompletableFuture<T>> read) {
         return read.get()
                 .exceptionallyCompose(failure -> GrpcErrors.unwrap(failure) instanceof NotNow
-                        ? turn(request).thenComposeAsync(come -> read.get(), request.eventLoop())
+                        ? inTurn(request, read)
                         : CompletableFuture.failedFuture(failure));
+    }
+
+    /** Runs what reads an answer only in its turn: for one that comes in one piece, of which nobody knows before how large it is. */
+    public static <T> CompletableFuture<T> inTurn(ServiceRequestContext request, Supplier<CompletableFuture<T>> read) {
+        return turn(request).thenComposeAsync(come -> read.get(), request.eventLoop());
     }
 
     /** Says, within {@link #gather}, that the answer will have at least so many bytes; what it throws must get through to there. */
@@ -107,8 +112,8 @@ public final class LargeBodies {
             AnswerMemory.Held held = memory.hold(bytes, () -> cutOff(request));
             // A response is complete as soon as the connection's buffer has it; the log when that is written.
             var unused = request.log().whenComplete().thenRun(() -> memory.release(held));
-            TURNS.leave(request);
         }
+        TURNS.leave(request);
     }
 
     private static void cutOff(ServiceRequestContext request) {

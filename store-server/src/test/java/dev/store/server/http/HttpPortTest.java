@@ -11,6 +11,7 @@ import dev.store.server.edge.HandoverPort;
 import dev.store.server.settings.ClientSettings;
 import dev.store.server.settings.Endpoint;
 import dev.store.server.testing.EventLoops;
+import dev.store.server.testing.TestCluster;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -21,6 +22,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,6 +46,11 @@ class HttpPortTest {
                 .add((routes, store) -> routes.add(
                                 "/ping",
                                 (context, request) -> HttpResponse.of(HttpStatus.OK, MediaType.PLAIN_TEXT, "pong"))
+                        .add(
+                                "/length",
+                                (context, request) -> HttpResponse.of(request.aggregate()
+                                        .thenApply(whole ->
+                                                HttpResponse.of(whole.content().length() + " bytes"))))
                         .add("/who", (context, request) -> HttpResponse.of(store.from(context) + ";"))));
         port = HandoverPort.open(ANY, null, server.handover(), loops.group());
     }
@@ -81,7 +88,7 @@ class HttpPortTest {
         var answer = get("/pong");
 
         assertThat(answer.statusCode()).isEqualTo(404);
-        assertThat(answer.body()).contains("path: /pong (expected: one of /health, /ping, /who)");
+        assertThat(answer.body()).contains("path: /pong (expected: one of /health, /ping, /length, /who)");
         assertThat(answer.headers().firstValue("x-content-type-options")).hasValue("nosniff");
     }
 
@@ -126,6 +133,42 @@ class HttpPortTest {
         server.close();
 
         assertThat(post("/ping", "Content-Length: 0", new byte[0])).isEmpty();
+    }
+
+    @Test
+    void bodiesThatArriveSlowlyAreBoundedTogether() throws Exception {
+        byte[] body = new byte[1 << 20];
+        String length = "Content-Length: " + body.length;
+        List<Socket> slow = new ArrayList<>();
+        try {
+            for (long held = body.length; held <= RequestMemory.MAX_BYTES; held += body.length) {
+                Socket socket = new Socket(InetAddress.getLoopbackAddress(), port.port());
+                slow.add(socket);
+                socket.getOutputStream()
+                        .write("POST /length HTTP/1.1\r\nHost: store\r\nContent-Length: 4000000\r\n\r\n"
+                                .getBytes(StandardCharsets.US_ASCII));
+                socket.getOutputStream().write(body);
+            }
+            TestCluster.await("all of it", () -> RequestMemory.heldBytes() == (long) slow.size() * body.length);
+
+            assertThat(post("/length", length, body)).startsWith("HTTP/1.1 429").contains("requests under way");
+            assertThat(post("/length", "Content-Length: 2", new byte[2])).endsWith("2 bytes");
+        } finally {
+            for (Socket socket : slow) {
+                socket.close();
+            }
+        }
+
+        TestCluster.await("the memory", () -> RequestMemory.heldBytes() == 0);
+        assertThat(post("/length", length, body)).endsWith(body.length + " bytes");
+    }
+
+    @Test
+    void whoSendsTooMuchWithoutSayingHowMuchIsToldSoToo() throws Exception {
+        int bytes = (4 << 20) + 1;
+        byte[] chunk = (Integer.toHexString(bytes) + "\r\n" + "x".repeat(bytes)).getBytes(StandardCharsets.US_ASCII);
+
+        assertThat(post("/length", "Transfer-Encoding: chunked", chunk)).startsWith("HTTP/1.1 413");
     }
 
     @Test

@@ -24,10 +24,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Large answers of each interface over HTTP are held to the memory of answers. */
@@ -74,14 +74,18 @@ class LargeAnswersOverHttpTest {
         return client.sendAsync(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());
     }
 
-    @Test
-    void anAnswerCountsUntilItsCallerHasReadItOrGone() throws IOException {
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"GET /v1/kv/large/?recurse | ''", "POST /v3/kv/range | {\"key\":\"bA==\",\"range_end\":\"bQ==\"}"})
+    void anAnswerCountsUntilItsCallerHasReadItOrGone(String request, String body) throws IOException {
         try (Socket socket = new Socket()) {
             socket.setReceiveBufferSize(4_096);
             socket.connect(new InetSocketAddress(
                     InetAddress.getLoopbackAddress(), cluster.node(0).server().clientPort()));
             socket.getOutputStream()
-                    .write("GET /v1/kv/large/?recurse HTTP/1.1\r\nHost: store\r\nConnection: close\r\n\r\n"
+                    .write((request + " HTTP/1.1\r\nHost: store\r\nConnection: close\r\nContent-Length: "
+                                    + body.length() + "\r\n\r\n" + body)
                             .getBytes(StandardCharsets.US_ASCII));
             assertThat(socket.getInputStream().readNBytes(100_000)).hasSize(100_000);
 

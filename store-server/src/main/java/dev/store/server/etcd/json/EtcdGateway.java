@@ -12,8 +12,9 @@ import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.store.api.Limits;
 import dev.store.api.error.GrpcErrors;
-import dev.store.server.etcd.v3.KVGrpc;
+import dev.store.server.etcd.v3.RangeRequest;
 import dev.store.server.etcd.v3.WatchGrpc;
 import dev.store.server.http.Calls;
 import dev.store.server.http.HttpErrors;
@@ -67,13 +68,9 @@ final class EtcdGateway implements HttpService {
         } catch (IllegalArgumentException e) {
             return HttpErrors.answer(Status.Code.INVALID_ARGUMENT, Objects.requireNonNullElse(e.getMessage(), "body"));
         }
-        if (method.getFullMethodName().equals(KVGrpc.getRangeMethod().getFullMethodName())) {
-            // The only one whose answer may have more than 4 MiB, and that may be made again.
-            return whole(LargeBodies.gather(context, () -> Calls.call(newCall(context, method), requests.get(0))
-                    .thenCompose(answer -> {
-                        LargeBodies.need(context, answer.getSerializedSize());
-                        return written(context, answer);
-                    })));
+        if (requests.stream().anyMatch(EtcdGateway::mayBeHuge)) {
+            return whole(LargeBodies.inTurn(context, () -> Calls.call(newCall(context, method), requests.get(0))
+                    .thenCompose(answer -> written(context, answer))));
         }
         ClientCall<Message, Message> call = newCall(context, method);
         HttpResponse response =
@@ -89,6 +86,11 @@ final class EtcdGateway implements HttpService {
             }
         });
         return response;
+    }
+
+    /** Whether the answer may have up to {@link Limits#ETCD_RANGE_BYTES}. */
+    private static boolean mayBeHuge(Message request) {
+        return request instanceof RangeRequest range && !range.getRangeEnd().isEmpty() && !range.getCountOnly();
     }
 
     /** Answers are written as JSON, which must not hold up the threads that they come from. */
