@@ -9,6 +9,7 @@ import io.netty.channel.ServerChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.PromiseNotifier;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -40,9 +41,7 @@ final class PromptLoops extends MultiThreadIoEventLoopGroup {
         // The server has just given it a handler, which is added on the loop that it comes from. That must be over
         // first.
         ChannelPromise registered = channel.newPromise();
-        channel.eventLoop().execute(() -> {
-            var unused = next().register(registered);
-        });
+        channel.eventLoop().execute(() -> super.register(channel).addListener(new PromiseNotifier<>(registered)));
         return registered;
     }
 

@@ -77,7 +77,7 @@ public final class ReadIndex {
     private record Asked(Round round, long at) {}
 
     /** @param behind those who waited for the next round when the entry was appended */
-    private record ByLog(Round round, Set<CompletableFuture<Long>> behind) {}
+    private record ByLog(Round round, List<CompletableFuture<Long>> behind) {}
 
     /**
      * @param lead what this member knows as a leader, or null if it does not lead
@@ -238,7 +238,6 @@ public final class ReadIndex {
                     // Another leader may have committed it.
                     next = round == proof.round ? giveUp("leadership was lost") : null;
                 } else if (failure == null) {
-                    waiting.removeAll(proof.behind);
                     replies.execute(() -> proof.behind.forEach(reader -> reader.complete(now.committed())));
                     next = round == proof.round ? finish(proof.round) : null;
                 }
@@ -304,7 +303,7 @@ public final class ReadIndex {
         }
         running.appendedAt = now;
         running.entries++;
-        return new ByLog(running, Set.copyOf(waiting));
+        return new ByLog(running, List.copyOf(waiting));
     }
 
     private void complete(Round done) {
