@@ -50,12 +50,20 @@ public final class LargeBodies {
         return read.get()
                 .exceptionallyCompose(failure -> GrpcErrors.unwrap(failure) instanceof NotNow
                         ? inTurn(request, read)
-                        : CompletableFuture.failedFuture(failure));
+                        : failed(request, failure));
     }
 
     /** Runs what reads an answer only in its turn: for one that comes in one piece, of which nobody knows before how large it is. */
     public static <T> CompletableFuture<T> inTurn(ServiceRequestContext request, Supplier<CompletableFuture<T>> read) {
-        return turn(request).thenComposeAsync(come -> read.get(), request.eventLoop());
+        return turn(request)
+                .thenComposeAsync(come -> read.get(), request.eventLoop())
+                .exceptionallyCompose(failure -> failed(request, failure));
+    }
+
+    /** Its turn ends now, not when its caller has read of the failure. */
+    private static <T> CompletableFuture<T> failed(ServiceRequestContext request, Throwable failure) {
+        TURNS.leave(request);
+        return CompletableFuture.failedFuture(failure);
     }
 
     /** Says, within {@link #gather}, that the answer will have at least so many bytes; what it throws must get through to there. */
