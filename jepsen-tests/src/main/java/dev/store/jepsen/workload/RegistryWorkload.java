@@ -8,6 +8,7 @@ import dev.store.api.discovery.ServiceQuery;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Fronts;
 import dev.store.jepsen.cluster.Node;
+import dev.store.jepsen.cluster.RigException;
 import dev.store.jepsen.history.Recorder;
 import java.time.Duration;
 import java.util.List;
@@ -15,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -31,6 +34,7 @@ public final class RegistryWorkload extends ClientsWorkload {
     private final StoreClient[] stores = new StoreClient[STORES];
     private final AtomicLong numbers = new AtomicLong();
     private final Queue<RegisteredInstance> unwanted = new ConcurrentLinkedQueue<>();
+    private final Map<String, String> endings = new ConcurrentHashMap<>();
 
     public RegistryWorkload(List<Node> nodes, Recorder recorder, Random random) {
         super(nodes, recorder, random, Crowd.of("registry", CLIENTS, 20));
@@ -106,12 +110,27 @@ public final class RegistryWorkload extends ClientsWorkload {
 
     /** What nobody keeps alive would stay for ever. */
     private void hesitate(StoreClient store, Random mine) {
-        Registration registration = Registration.of(GIVEN_UP, "machine", "g" + numbers.incrementAndGet())
-                .address("10.0.0.1")
-                .persistent();
+        String id = "g" + numbers.incrementAndGet();
+        Registration registration =
+                Registration.of(GIVEN_UP, "machine", id).address("10.0.0.1").persistent();
+        CompletableFuture<RegisteredInstance> asked =
+                Fickle.perhaps(1, store.services().register(registration), mine);
         // Those that were too late for that are deregistered in the end.
-        Fickle.answer(Fickle.perhaps(1, store.services().register(registration), mine))
-                .ifPresent(unwanted::add);
+        Fickle.answer(asked).ifPresent(unwanted::add);
+        endings.put(
+                id,
+                asked.handle((done, failure) -> failure == null ? "answered" : failure.toString())
+                        .join());
+    }
+
+    /** Those that are registered, each with how its call ended; empty if the cluster does not answer. */
+    private Optional<List<String>> left() {
+        return Fickle.answer(stores[0]
+                        .services()
+                        .resolve(ServiceQuery.of(GIVEN_UP).every().linearizable()))
+                .map(state -> state.instances().stream()
+                        .map(instance -> instance.id() + ": " + endings.get(instance.id()))
+                        .toList());
     }
 
     @Override
@@ -120,11 +139,14 @@ public final class RegistryWorkload extends ClientsWorkload {
             Await.until(Await.PATIENCE, "an answer to deregistering", () -> Fickle.answer(instance.deregister())
                     .isPresent());
         }
-        Await.until(Await.PATIENCE, "no instance whose registration was given up", () -> Fickle.answer(stores[0]
-                        .services()
-                        .resolve(ServiceQuery.of(GIVEN_UP).every().linearizable()))
-                .filter(state -> state.instances().isEmpty())
-                .isPresent());
+        try {
+            Await.until(
+                    Await.PATIENCE, "no instance whose registration was given up", () -> left().filter(List::isEmpty)
+                            .isPresent());
+        } catch (RigException e) {
+            throw new RigException(
+                    e.getMessage() + "; left: " + left().map(Object::toString).orElse("no answer"), e);
+        }
         for (StoreClient store : stores) {
             store.close();
         }
