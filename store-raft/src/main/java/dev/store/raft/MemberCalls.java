@@ -48,6 +48,11 @@ public interface MemberCalls {
     /** Leader only: hands leadership to the named voter, or the best one if empty; completes with its name. */
     CompletableFuture<String> transferLeadership(Asker asker, String name);
 
+    /** The same for a caller who is not named. */
+    default CompletableFuture<String> transferLeadership(String name) {
+        return transferLeadership(Asker.getDefaultInstance(), name);
+    }
+
     /** Any member: its state and figures. */
     CompletableFuture<StatusResponse> status();
 

@@ -124,6 +124,11 @@ public interface Replica extends AutoCloseable {
     /** Hands leadership to the named voter, or to the best one if the name is empty; completes with its name. */
     CompletableFuture<String> transferLeadership(Asker asker, String name);
 
+    /** The same for a caller who is not named. */
+    default CompletableFuture<String> transferLeadership(String name) {
+        return transferLeadership(Asker.getDefaultInstance(), name);
+    }
+
     /** The same; looks no longer than this for a leader. */
     default CompletableFuture<String> transferLeadership(Asker asker, String name, Duration atMost) {
         return transferLeadership(asker, name);

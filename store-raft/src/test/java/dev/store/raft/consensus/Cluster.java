@@ -15,7 +15,6 @@ import dev.store.raft.ReplicaOptions;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.ScopedKey;
-import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import java.io.IOException;
@@ -216,9 +215,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Has leadership handed to a voter, or any other if the name is empty; asked again where a busy machine is late. */
     String transferLeadership(String member, String name) {
-        return surely(
-                "a transfer of leadership",
-                () -> get(replica(member).transferLeadership(Asker.getDefaultInstance(), name)));
+        return surely("a transfer of leadership", () -> get(replica(member).transferLeadership(name)));
     }
 
     /** Puts again and again until the outcome is known. */
