@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
         description = "Members that do not answer within a second are left out; exit code 0 all the same.",
         footer = {"", "Examples:", "  store version", "  store version --client"})
 final class VersionCommand extends CallCommand {
-    private static final long EACH_MILLIS_MAX = 1_000;
+    private static final long USUAL_MILLIS_OF_EACH = 1_000;
 
     @Option(names = "--client", order = 1, description = "Ask no member.")
     boolean clientOnly;
@@ -52,8 +52,10 @@ final class VersionCommand extends CallCommand {
 
     private Map<String, String> members() {
         Map<String, String> versions = new LinkedHashMap<>();
-        for (Endpoint endpoint : cluster.endpoints(context.environment())) {
-            try (Calls each = calls(List.of(endpoint), Math.min(cluster.timeoutMillis(), EACH_MILLIS_MAX))) {
+        List<Endpoint> endpoints = cluster.endpoints(context.environment());
+        for (Endpoint endpoint : endpoints) {
+            try (Calls each =
+                    calls(List.of(endpoint), cluster.timeoutMillisOfEach(endpoints.size(), USUAL_MILLIS_OF_EACH))) {
                 versions.put(
                         endpoint.toString(),
                         each.unary(Methods.status(), StatusRequest.getDefaultInstance())

@@ -83,6 +83,8 @@ public final class StoreCommand {
 
     private Process spawn(File output, List<String> command) {
         Map<String, String> all = new java.util.HashMap<>(environment);
+        // The usual 5 s are for a machine with time to spare; whether a run passes must not depend on that.
+        all.putIfAbsent("STORE_TIMEOUT", "30s");
         all.put("JAVA_HOME", System.getProperty("java.home"));
         return Spawner.start(command, folder, output, all);
     }

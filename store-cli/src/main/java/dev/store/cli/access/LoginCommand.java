@@ -18,10 +18,8 @@ import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code store login}. */
 @Command(
@@ -38,9 +36,6 @@ import picocli.CommandLine.Spec;
 public final class LoginCommand extends CallCommand {
     /** Passwords are made to take time, on a busy member seconds. */
     private static final long USUAL_TIMEOUT_MILLIS = 30_000;
-
-    @Spec
-    CommandSpec spec = CommandSpec.create();
 
     @Parameters(
             index = "0",
@@ -66,8 +61,7 @@ public final class LoginCommand extends CallCommand {
 
     @Override
     protected Calls calls() {
-        boolean said = spec.commandLine().getParseResult().hasMatchedOption("--timeout");
-        return calls(cluster.endpoints(context.environment()), said ? cluster.timeoutMillis() : USUAL_TIMEOUT_MILLIS);
+        return calls(cluster.endpoints(context.environment()), cluster.timeoutMillis(USUAL_TIMEOUT_MILLIS));
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.store.cli.call;
 import com.google.protobuf.MessageLite;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.tls.TlsFiles;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -17,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 public final class Calls implements AutoCloseable {
     private static final long PAUSE_FIRST_MILLIS = 50;
     private static final long PAUSE_MAX_MILLIS = 500;
-    private static final long CONNECT_MILLIS_MAX = 2_000;
 
     private final List<Endpoint> endpoints;
     private final Approach approach;
     private final long timeoutMillis;
     private int current;
+    private @Nullable TlsDial tls;
     private @Nullable Connection connection;
 
     /**
@@ -79,6 +80,12 @@ public final class Calls implements AutoCloseable {
     }
 
     private <Q extends MessageLite, R extends MessageLite> R attempt(Method<Q, R> method, Attempts<Q, R> attempts) {
+        TlsFiles files = approach.tls();
+        if (files != null && tls == null) {
+            // Before the time runs: on a busy machine a new JVM needs seconds for this, and no member is to blame for
+            // them.
+            tls = new TlsDial(files);
+        }
         Deadline deadline = new Deadline(timeoutMillis);
         Troubles troubles = new Troubles(method.effect(), endpoints.size(), timeoutMillis);
         long pause = PAUSE_FIRST_MILLIS;
@@ -148,7 +155,7 @@ public final class Calls implements AutoCloseable {
             return open;
         }
         disconnect();
-        open = Connection.open(endpoint(), approach, Math.min(millis, CONNECT_MILLIS_MAX));
+        open = Connection.open(endpoint(), approach, tls, millis);
         connection = open;
         return open;
     }

@@ -4,7 +4,6 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.api.tls.TlsFiles;
 import io.grpc.okhttp.internal.framed.FrameReader;
 import io.grpc.okhttp.internal.framed.FrameWriter;
 import io.grpc.okhttp.internal.framed.Header;
@@ -36,6 +35,9 @@ final class Connection implements Closeable {
     /** Largest frame that a peer takes without having said so. */
     private static final int FRAME_BYTES = 16 * 1024;
 
+    /** For TCP alone: a host that has answered is there, and has all its time for the handshake of TLS. */
+    private static final long CONNECT_MILLIS_MAX = 2_000;
+
     private static final int GRPC_PREFIX_BYTES = 5;
     private static final int HTTP2_DEFAULT_WINDOW = 65_535;
     private static final long GRPC_TIMEOUT_MILLIS_MAX = 99_999_999;
@@ -64,15 +66,14 @@ final class Connection implements Closeable {
     }
 
     /** Connects within the given time; {@link ErrorCode#UNREACHABLE} if that fails. */
-    static Connection open(Endpoint endpoint, Approach approach, long timeoutMillis) {
+    static Connection open(Endpoint endpoint, Approach approach, @Nullable TlsDial tls, long timeoutMillis) {
         long begunNanos = System.nanoTime();
         Socket socket;
         try {
-            socket = DIAL.connect(endpoint, timeoutMillis);
-            TlsFiles tls = approach.tls();
+            socket = DIAL.connect(endpoint, Math.min(timeoutMillis, CONNECT_MILLIS_MAX));
             if (tls != null) {
                 long left = timeoutMillis - (System.nanoTime() - begunNanos) / 1_000_000;
-                socket = TlsDial.secure(socket, tls, approach.nameOf(endpoint), left);
+                socket = tls.secure(socket, approach.nameOf(endpoint), left);
             }
         } catch (IOException e) {
             throw Failures.unreachable(endpoint, e);

@@ -26,6 +26,7 @@ public abstract class CallCommand implements Callable<Integer>, FastOptions {
 
     @Override
     public final Integer call() {
+        cluster.inherit(context.environment());
         return Guard.run(context, cluster.json(), () -> {
             try (Calls calls = calls()) {
                 return run(calls);

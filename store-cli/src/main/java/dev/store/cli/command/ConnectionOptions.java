@@ -12,6 +12,8 @@ import picocli.CommandLine.Option;
 /** Options of every command that talks to the cluster. */
 public final class ConnectionOptions implements FastOptions {
     private static final long TIMEOUT_MILLIS_MAX = 86_400_000;
+    private static final long USUAL_TIMEOUT_MILLIS = 5_000;
+    private static final String TIMEOUT_VARIABLE = "STORE_TIMEOUT";
 
     @Option(
             names = "--endpoints",
@@ -27,10 +29,10 @@ public final class ConnectionOptions implements FastOptions {
     @Option(
             names = "--timeout",
             paramLabel = "TIME",
-            defaultValue = "5s",
             order = 101,
-            description = "Time to wait in all, as in 500ms, 5s or 1m. Default: ${DEFAULT-VALUE}.")
-    String timeout = "5s";
+            description = "Time to wait in all, as in 500ms, 5s or 1m. Default: $STORE_TIMEOUT, else 5s.")
+    @Nullable
+    String timeout;
 
     @Option(
             names = {"-n", "--namespace"},
@@ -51,6 +53,7 @@ public final class ConnectionOptions implements FastOptions {
     @Mixin
     final SecurityOptions security = new SecurityOptions();
 
+    private String timeoutSource = "--timeout";
     private @Nullable Reach reach;
     private @Nullable Approach approach;
 
@@ -76,12 +79,36 @@ public final class ConnectionOptions implements FastOptions {
         return namespace != null ? namespace : environment.getOrDefault("STORE_NAMESPACE", "");
     }
 
+    /** Takes the time limit from the environment, unless the command line has one. */
+    void inherit(Map<String, String> environment) {
+        String given = environment.getOrDefault(TIMEOUT_VARIABLE, "").strip();
+        if (timeout == null && !given.isEmpty()) {
+            timeout = given;
+            timeoutSource = TIMEOUT_VARIABLE;
+        }
+    }
+
     public long timeoutMillis() {
-        long millis = Durations.parseMillis("--timeout", timeout);
+        return timeoutMillis(USUAL_TIMEOUT_MILLIS);
+    }
+
+    /** The time limit of a command that has one of its own if the user names none. */
+    public long timeoutMillis(long usual) {
+        String said = timeout;
+        if (said == null) {
+            return usual;
+        }
+        long millis = Durations.parseMillis(timeoutSource, said);
         if (millis < 1 || millis > TIMEOUT_MILLIS_MAX) {
-            throw new IllegalArgumentException("--timeout: " + timeout + " (expected: 1ms to 1d)");
+            throw new IllegalArgumentException(timeoutSource + ": " + said + " (expected: 1ms to 1d)");
         }
         return millis;
+    }
+
+    /** The time for each of several members that are asked in turn: the usual one, or its share of a longer time limit. */
+    public long timeoutMillisOfEach(int members, long usual) {
+        long all = timeoutMillis(usual);
+        return Math.min(all, Math.max(usual, all / Math.max(1, members)));
     }
 
     /** Calls to some members, in the way that the cluster is approached. */

@@ -28,6 +28,7 @@ public abstract class StreamCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() {
+        cluster.inherit(context.environment());
         return Guard.run(context, cluster.json(), () -> {
             try (StoreClient client = connect()) {
                 return run(client);

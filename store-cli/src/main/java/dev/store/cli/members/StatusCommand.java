@@ -72,7 +72,7 @@ public final class StatusCommand extends CallCommand {
                             report.answered() ? String.join("; ", report.said().getProblemsList()) : why(report))
             .flexible();
 
-    private static final long EACH_MILLIS_MAX = 2_000;
+    private static final long USUAL_MILLIS_OF_EACH = 2_000;
 
     @Option(names = "--cluster", order = 1, description = "Ask every member that the cluster knows.")
     boolean wholeCluster;
@@ -98,8 +98,9 @@ public final class StatusCommand extends CallCommand {
     @Override
     protected int run(Calls calls) throws IOException {
         List<Report> reports = new ArrayList<>();
-        for (Endpoint endpoint : endpoints(calls)) {
-            reports.add(ask(endpoint, Math.min(cluster.timeoutMillis(), EACH_MILLIS_MAX)));
+        List<Endpoint> endpoints = endpoints(calls);
+        for (Endpoint endpoint : endpoints) {
+            reports.add(ask(endpoint, cluster.timeoutMillisOfEach(endpoints.size(), USUAL_MILLIS_OF_EACH)));
         }
         boolean led = false;
         for (Report report : reports) {
