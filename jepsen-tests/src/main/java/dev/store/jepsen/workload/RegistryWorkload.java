@@ -5,6 +5,8 @@ import dev.store.api.discovery.Health;
 import dev.store.api.discovery.RegisteredInstance;
 import dev.store.api.discovery.Registration;
 import dev.store.api.discovery.ServiceQuery;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Fronts;
 import dev.store.jepsen.cluster.Node;
@@ -34,6 +36,7 @@ public final class RegistryWorkload extends ClientsWorkload {
     private final StoreClient[] stores = new StoreClient[STORES];
     private final AtomicLong numbers = new AtomicLong();
     private final Queue<RegisteredInstance> unwanted = new ConcurrentLinkedQueue<>();
+    private final Queue<String> doubtful = new ConcurrentLinkedQueue<>();
     private final Map<String, String> endings = new ConcurrentHashMap<>();
 
     public RegistryWorkload(List<Node> nodes, Recorder recorder, Random random) {
@@ -117,10 +120,14 @@ public final class RegistryWorkload extends ClientsWorkload {
                 Fickle.perhaps(1, store.services().register(registration), mine);
         // Those that were too late for that are deregistered in the end.
         Fickle.answer(asked).ifPresent(unwanted::add);
-        endings.put(
-                id,
-                asked.handle((done, failure) -> failure == null ? "answered" : failure.toString())
-                        .join());
+        asked.handle((done, failure) -> {
+                    endings.put(id, failure == null ? "answered" : failure.toString());
+                    // It failed before it was given up, and the program was told that it may have taken effect.
+                    return failure instanceof StoreException told
+                            && told.code().outcome() == ErrorCode.Outcome.UNKNOWN
+                            && doubtful.add(id);
+                })
+                .join();
     }
 
     /** Those that are registered, each with how its call ended; empty if the cluster does not answer. */
@@ -138,6 +145,12 @@ public final class RegistryWorkload extends ClientsWorkload {
         for (RegisteredInstance instance : unwanted) {
             Await.until(Await.PATIENCE, "an answer to deregistering", () -> Fickle.answer(instance.deregister())
                     .isPresent());
+        }
+        for (String id : doubtful) {
+            Await.answer(
+                    Await.PATIENCE,
+                    "an answer to deregistering",
+                    () -> Fickle.answer(stores[0].services().deregister(GIVEN_UP, "machine", id)));
         }
         try {
             Await.until(

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class OwnInstances {
     private final String registration = UUID.randomUUID().toString();
     private final Map<InstanceRef, RegisteredInstance> byName = new HashMap<>();
+    private final Map<InstanceRef, RegisteredInstance> unwanted = new HashMap<>();
     private final Turns<InstanceRef> turns = new Turns<>();
     private final Heart heart;
 
@@ -39,6 +40,7 @@ final class OwnInstances {
         RegisteredInstance before;
         synchronized (this) {
             before = byName.put(registered.name(), registered);
+            unwanted.remove(registered.name());
         }
         if (before != null) {
             registered.takeOver(before);
@@ -56,6 +58,19 @@ final class OwnInstances {
 
     boolean has(RegisteredInstance registered) {
         return find(registered.name()) == registered;
+    }
+
+    /** Takes note of one that is to be taken back, until its name is registered again. */
+    synchronized void markUnwanted(RegisteredInstance registered) {
+        unwanted.put(registered.name(), registered);
+    }
+
+    synchronized boolean isUnwanted(RegisteredInstance registered) {
+        return unwanted.get(registered.name()) == registered;
+    }
+
+    synchronized void takenBack(RegisteredInstance registered) {
+        unwanted.remove(registered.name(), registered);
     }
 
     /** Lets go of one, unless another has taken its place. */

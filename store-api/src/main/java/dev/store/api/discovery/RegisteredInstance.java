@@ -191,22 +191,6 @@ public final class RegisteredInstance implements AutoCloseable {
         });
     }
 
-    /** Removes it, whether it was registered or may only have been: asks until the cluster has answered. */
-    void takeBack() {
-        var unused = deregister().whenComplete((done, failure) -> {
-            if (failure != null
-                    && (isUnknown(failure)
-                            || GrpcErrors.fromGrpc(failure).code().retryable())) {
-                services.later(PAUSE, this::takeBack);
-            }
-        });
-    }
-
-    /** Whether a call that failed may have taken effect all the same. */
-    static boolean isUnknown(Throwable failure) {
-        return GrpcErrors.fromGrpc(failure).code().outcome() == ErrorCode.Outcome.UNKNOWN;
-    }
-
     /** Sends no more heartbeats, but leaves it to the cluster to find that out. */
     public void letGo() {
         services.own().remove(this);

@@ -13,6 +13,7 @@ import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.ListServicesRequest;
 import dev.store.api.v1.ListServicesResponse;
+import dev.store.api.v1.OperationId;
 import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.RegisterResponse;
 import dev.store.api.v1.ResolveRequest;
@@ -30,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,26 +73,32 @@ public final class ServicesClient {
      * Registers an instance and, if it is ephemeral, keeps it alive until it is closed: all of a client in one stream.
      * Should the cluster forget it in a long outage, it is registered again, as it was last. Registering an instance again
      * replaces it: the client keeps alive what was registered last. Whoever ends the future (by canceling it, by {@code
-     * orTimeout}) has registered nothing.
+     * orTimeout}) has registered nothing. After a failure of unknown outcome it may be registered, as with every change: register
+     * it again, or {@linkplain #deregister deregister} it.
      */
     public CompletableFuture<RegisteredInstance> register(Registration registration) {
         RegisteredInstance registered = new RegisteredInstance(this, registration.instance());
         CompletableFuture<RegisteredInstance> asked = new CompletableFuture<>();
-        var unused = own().inTurn(registered.name(), () -> send(registration.instance())
+        TakingBack takingBack = new TakingBack(this, registered);
+        var unused = own().inTurn(registered.name(), () -> send(registration.instance(), takingBack::registeredAs)
                         .thenAccept(response -> own().take(registered)))
                 .thenCompose(done -> registered.repeatReports())
                 .whenComplete((done, failure) -> {
                     boolean told = failure == null
                             ? asked.complete(registered)
                             : asked.completeExceptionally(GrpcErrors.unwrap(failure));
-                    if (!told && (failure == null || RegisteredInstance.isUnknown(failure))) {
-                        registered.takeBack();
+                    if (!told) {
+                        takingBack.after(failure);
                     }
                 });
         return asked;
     }
 
     CompletableFuture<RegisterResponse> send(Instance instance) {
+        return send(instance, operation -> {});
+    }
+
+    private CompletableFuture<RegisterResponse> send(Instance instance, Consumer<OperationId> numbered) {
         return calls.mutation(
                 DiscoveryGrpc.getRegisterMethod(),
                 operation -> {
@@ -98,9 +106,11 @@ public final class ServicesClient {
                             .setNamespace(calls.namespace())
                             .setInstance(instance)
                             .setRegistration(own().registration());
-                    return operation == null
-                            ? request.build()
-                            : request.setOperation(operation).build();
+                    if (operation != null) {
+                        numbered.accept(operation);
+                        request.setOperation(operation);
+                    }
+                    return request.build();
                 },
                 RegisterResponse::getHeader);
     }
@@ -132,15 +142,21 @@ public final class ServicesClient {
 
     /** Removes an instance; to be called in its turn. */
     CompletableFuture<Boolean> remove(InstanceRef ref) {
+        return remove(ref, operation -> {});
+    }
+
+    CompletableFuture<Boolean> remove(InstanceRef ref, Consumer<OperationId> numbered) {
         return calls.mutation(
                         DiscoveryGrpc.getDeregisterMethod(),
                         operation -> {
                             DeregisterRequest.Builder request = DeregisterRequest.newBuilder()
                                     .setNamespace(calls.namespace())
                                     .setRef(ref);
-                            return operation == null
-                                    ? request.build()
-                                    : request.setOperation(operation).build();
+                            if (operation != null) {
+                                numbered.accept(operation);
+                                request.setOperation(operation);
+                            }
+                            return request.build();
                         },
                         DeregisterResponse::getHeader)
                 .thenApply(DeregisterResponse::getFound);

@@ -9,6 +9,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.DeregisterRequest;
 import dev.store.api.v1.DeregisterResponse;
 import dev.store.api.v1.DiscoveryGrpc;
+import dev.store.api.v1.OperationId;
 import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.RegisterResponse;
 import io.grpc.Grpc;
@@ -16,7 +17,10 @@ import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -60,6 +64,65 @@ class GivenUpRegistrationTest {
             assertThat(next.join()).isFalse();
             assertThat(services.deregister("s", "h", "1").join()).isFalse();
             assertThat(refusing.deregistered).hasValue(2);
+        } finally {
+            member.shutdownNow();
+        }
+    }
+
+    /** Leaves it to the test to answer registrations, and finds nothing to remove. */
+    private static final class Slow extends DiscoveryGrpc.DiscoveryImplBase {
+        private final BlockingQueue<Waiting> registrations = new LinkedBlockingQueue<>();
+        private final BlockingQueue<OperationId> removals = new LinkedBlockingQueue<>();
+
+        record Waiting(long sequence, StreamObserver<RegisterResponse> out) {
+            void fail(ErrorCode code) {
+                out.onError(GrpcErrors.toGrpc(new StoreException(code, "service: s")));
+            }
+        }
+
+        @Override
+        public void register(RegisterRequest request, StreamObserver<RegisterResponse> out) {
+            registrations.add(new Waiting(request.getOperation().getSequence(), out));
+        }
+
+        @Override
+        public void deregister(DeregisterRequest request, StreamObserver<DeregisterResponse> out) {
+            removals.add(request.getOperation());
+            out.onNext(DeregisterResponse.getDefaultInstance());
+            out.onCompleted();
+        }
+    }
+
+    @Test
+    void registrationThatMayStillComeIsRemovedAfterTheMembersHaveBeenToldToRefuseIt() throws Exception {
+        Slow slow = new Slow();
+        Server member = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
+                .addService(slow)
+                .build()
+                .start();
+        try (StoreClient client = StoreClient.builder()
+                .endpoints("127.0.0.1:" + member.getPort())
+                .timeout(Duration.ofMinutes(1))
+                .build()) {
+            var unused = client.services()
+                    .register(Registration.of("s", "h", "older").address("127.0.0.1"));
+            Slow.Waiting older = slow.registrations.take();
+            client.services()
+                    .register(Registration.of("s", "h", "1").address("127.0.0.1"))
+                    .cancel(true);
+            Slow.Waiting givenUp = slow.registrations.take();
+            givenUp.fail(ErrorCode.INTERNAL);
+
+            for (int i = 0; i < 3; i++) {
+                assertThat(slow.removals.take().getAcknowledgedBelow()).isLessThan(givenUp.sequence());
+            }
+            older.fail(ErrorCode.PERMISSION_DENIED);
+            OperationId settling = slow.removals.take();
+            while (settling.getAcknowledgedBelow() <= givenUp.sequence()) {
+                settling = slow.removals.take();
+            }
+
+            assertThat(slow.removals.take().getSequence()).isGreaterThan(settling.getSequence());
         } finally {
             member.shutdownNow();
         }

@@ -106,6 +106,7 @@ final class Registry {
         return registration.isEmpty()
                 ? records.commitAndShow(removal(caller, key, view.find(caller.namespace(), key))
                         .whenPresent(key.instanceRecord())
+                        .lastAttempt()
                         .build())
                 : deregister(caller, key, registration, 1);
     }
@@ -120,8 +121,13 @@ final class Registry {
             // Asked all the same, in vain: an earlier attempt of the same operation may have taken effect.
             command.whenPresent(key.instanceRecord()).whenMissing(key.instanceRecord());
         }
+        boolean last = number >= (own ? TRIES : 2);
+        if (last) {
+            // A registration that is still on its way must not come after the answer that there is none.
+            command.lastAttempt();
+        }
         return records.commitAndShow(command.build())
-                .thenCompose(result -> result.getTxn().getSucceeded() || number >= (own ? TRIES : 2)
+                .thenCompose(result -> result.getTxn().getSucceeded() || last
                         ? CompletableFuture.completedFuture(result)
                         : records.fresh(ReadOptions.getDefaultInstance())
                                 .thenCompose(fresh -> deregister(caller, key, registration, number + 1)));

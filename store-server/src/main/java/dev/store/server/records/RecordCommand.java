@@ -34,6 +34,15 @@ public final class RecordCommand {
                 caller.command().setArea(Area.AREA_RECORDS).setForgetWithoutEffect(caller.operation() != null));
     }
 
+    /**
+     * Says that the operation is not tried with another transaction, so that it is remembered also if it changes nothing. What its
+     * client had given up before it then takes no effect any more, however late it comes.
+     */
+    public RecordCommand lastAttempt() {
+        command.setForgetWithoutEffect(false);
+        return this;
+    }
+
     /** Grants a lease if the transaction takes effect. */
     public RecordCommand grant(long leaseId, long ttlMs) {
         command.addGrants(GrantLease.newBuilder().setLeaseId(leaseId).setTtlMs(ttlMs));

@@ -31,6 +31,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.DeregisterRequest;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceRef;
+import dev.store.api.v1.OperationId;
 import dev.store.api.v1.RegisterRequest;
 import dev.store.server.testing.Forwarder;
 import dev.store.server.testing.TestCluster;
@@ -47,6 +48,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An instance belongs to the process that has registered it last, and comes back as that process has described it last. */
 @Timeout(60)
@@ -197,6 +200,29 @@ class RegistrationTest {
                 return state.known() && state.instances().isEmpty();
             });
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "mine"})
+    void registrationThatComesAfterTheRemovalWhichWasToUndoItIsRefused(String registration, TestInfo test) {
+        String service = service(test);
+        OperationId.Builder operation = OperationId.newBuilder().setClientId(77L + registration.length());
+        assertThat(member.discovery()
+                        .deregister(DeregisterRequest.newBuilder()
+                                .setRef(ref(service, "h", "1").toBuilder().setRegistration(registration))
+                                .setOperation(operation.setSequence(2).setAcknowledgedBelow(2))
+                                .build())
+                        .getFound())
+                .isFalse();
+
+        RegisterRequest late = RegisterRequest.newBuilder()
+                .setInstance(persistent(service, "h", "1"))
+                .setRegistration(registration)
+                .setOperation(operation.setSequence(1).setAcknowledgedBelow(1))
+                .build();
+
+        assertThat(failure(() -> member.discovery().register(late)).code()).isEqualTo(ErrorCode.STALE_OPERATION);
+        assertThat(instances(service)).isEmpty();
     }
 
     @Test
