@@ -87,6 +87,23 @@ class NewcomerIT {
     }
 
     @Test
+    void anInstallationThatWasMovedArchivesItsClassesAnew() {
+        StoreCommand store = new StoreCommand(Distribution.find(), folder, Map.of());
+
+        StoreCommand.Result typed = store.shell("""
+                set -e
+                bin/store --version
+                moved=$PWD/moved && mkdir "$moved" && cd "$(dirname bin/store)/.."
+                cp -a --parents bin store-cli/target/dist "$moved" && cd "$moved" && touch now
+                (cd bin && ./store --version)
+                find store-cli/target/dist -name 'classes-*' ! -name '*.home' -newer now
+                """);
+
+        assertThat(typed.exitCode()).as(typed.output()).isZero();
+        assertThat(typed.output()).contains("dist/classes-");
+    }
+
+    @Test
     void noClusterIsAClearError() {
         int base = StoreCommand.freeBasePort();
         StoreCommand store = new StoreCommand(Distribution.find(), folder, Map.of());
