@@ -1,13 +1,11 @@
 package dev.store.server;
 
 import dev.store.api.v1.AccessMode;
-import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.consensus.FatalHandler;
 import dev.store.server.accounts.Accounts;
 import dev.store.server.edge.Admission;
-import dev.store.server.edge.ForeignServices;
 import dev.store.server.edge.Gate;
 import dev.store.server.edge.GrpcPort;
 import dev.store.server.edge.Headers;
@@ -17,7 +15,7 @@ import dev.store.server.edge.NodeFigures;
 import dev.store.server.edge.NodeThreads;
 import dev.store.server.edge.ReadPool;
 import dev.store.server.edge.Reads;
-import dev.store.server.edge.Rule;
+import dev.store.server.edge.Reflection;
 import dev.store.server.face.Core;
 import dev.store.server.face.Face;
 import dev.store.server.face.Ports;
@@ -44,7 +42,6 @@ import dev.store.server.snapshots.SnapshotStreams;
 import dev.store.server.tls.NodeTls;
 import io.grpc.Channel;
 import io.grpc.Server;
-import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -113,11 +110,9 @@ public final class StoreServer implements AutoCloseable {
         grpc.addInternal(new MemberService(replica.localCalls(), core.figures()::complete));
         health = new HealthMonitor(replica, grpc.services());
         behind = new HttpBehind(routes.add(new Probes(replica, health)));
-        port = grpc.passHttp(behind.handover())
-                .add(health.service())
-                .add(ForeignServices.gated(
-                        ProtoReflectionServiceV1.newInstance().bindService(), Caller.STORE, Rule.known()))
-                .start();
+        grpc.passHttp(behind.handover()).add(health.service());
+        Reflection.services().forEach(grpc::add);
+        port = grpc.start();
         http = new NodeHttp(tls, behind.handover(), threads.eventLoops());
         openHttp(routes);
         behind.openOnceReady(() -> replica.info().ready(), threads.timer());

@@ -15,6 +15,7 @@ import dev.store.server.peer.v1.FollowingRequest;
 import dev.store.server.peer.v1.MemberGrpc;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
+import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthGrpc;
@@ -23,6 +24,7 @@ import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.reflection.v1.ServiceResponse;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,6 +39,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the port itself does, whatever the call. */
 @Timeout(60)
@@ -60,10 +64,12 @@ class EdgeTest {
         cluster.close();
     }
 
-    @Test
-    void reflectionListsTheServicesAndDescribesThem() throws Exception {
-        ServerReflectionResponse list =
-                reflect(ServerReflectionRequest.newBuilder().setListServices("").build());
+    @ParameterizedTest
+    @ValueSource(strings = {"v1", "v1alpha"})
+    void reflectionListsTheServicesAndDescribesThem(String version) throws Exception {
+        ServerReflectionResponse list = reflect(
+                version,
+                ServerReflectionRequest.newBuilder().setListServices("").build());
         assertThat(list.getListServicesResponse().getServiceList())
                 .extracting(ServiceResponse::getName)
                 .contains(
@@ -74,9 +80,11 @@ class EdgeTest {
                         MaintenanceGrpc.SERVICE_NAME,
                         HealthGrpc.SERVICE_NAME);
 
-        ServerReflectionResponse file = reflect(ServerReflectionRequest.newBuilder()
-                .setFileContainingSymbol(KVGrpc.SERVICE_NAME)
-                .build());
+        ServerReflectionResponse file = reflect(
+                version,
+                ServerReflectionRequest.newBuilder()
+                        .setFileContainingSymbol(KVGrpc.SERVICE_NAME)
+                        .build());
         assertThat(file.getFileDescriptorResponse().getFileDescriptorProtoCount())
                 .isPositive();
     }
@@ -150,10 +158,14 @@ class EdgeTest {
                 .getName();
     }
 
-    private static ServerReflectionResponse reflect(ServerReflectionRequest request) throws Exception {
+    private static ServerReflectionResponse reflect(String version, ServerReflectionRequest request) throws Exception {
         CompletableFuture<ServerReflectionResponse> answer = new CompletableFuture<>();
-        StreamObserver<ServerReflectionRequest> call = ServerReflectionGrpc.newStub(node.channel())
-                .serverReflectionInfo(new StreamObserver<>() {
+        // The messages of both versions are the same on the wire.
+        var method = ServerReflectionGrpc.getServerReflectionInfoMethod().toBuilder()
+                .setFullMethodName("grpc.reflection." + version + ".ServerReflection/ServerReflectionInfo")
+                .build();
+        StreamObserver<ServerReflectionRequest> call = ClientCalls.asyncBidiStreamingCall(
+                node.channel().newCall(method, CallOptions.DEFAULT), new StreamObserver<>() {
                     @Override
                     public void onNext(ServerReflectionResponse response) {
                         answer.complete(response);
