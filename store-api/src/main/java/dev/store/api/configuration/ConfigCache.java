@@ -53,6 +53,12 @@ final class ConfigCache {
         if (present != null && present.toProto().equals(version.toProto())) {
             return;
         }
+        if (present != null && isNamesake(present.name(), version.name())) {
+            throw new UncheckedIOException(
+                    "cannot keep " + version.name() + " in " + folder,
+                    new IOException(
+                            "its file is that of " + present.name() + " (expected: a file system that knows case)"));
+        }
         byte[] entry = version.toProto().toByteArray();
         ByteBuffer file = ByteBuffer.allocate(MAGIC.length + HASH_BYTES + entry.length);
         file.put(MAGIC).put(sha256(entry)).put(entry).flip();
@@ -76,7 +82,16 @@ final class ConfigCache {
         }
     }
 
+    /** Whether two entries share a file where names have no case, as on macOS and Windows. */
+    private static boolean isNamesake(ConfigName one, ConfigName other) {
+        return !one.equals(other) && one.toString().equalsIgnoreCase(other.toString());
+    }
+
     void remove(ConfigName name) {
+        ConfigVersion present = readable(file(name));
+        if (present != null && isNamesake(present.name(), name)) {
+            return;
+        }
         try {
             Files.deleteIfExists(file(name));
         } catch (IOException e) {

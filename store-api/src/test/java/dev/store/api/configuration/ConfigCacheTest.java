@@ -1,6 +1,7 @@
 package dev.store.api.configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.ConfigEntry;
@@ -38,6 +39,24 @@ class ConfigCacheTest {
         List<ConfigVersion> versions = cache().read();
         assertThat(versions).hasSize(1);
         return versions.get(0).text();
+    }
+
+    @Test
+    void anEntryLeavesTheFileOfItsNamesakeAloneAndSaysSo() throws Exception {
+        cache().write(version(1, "lower"));
+        // What a file system without case shows under the other name.
+        Files.move(folder.resolve("default/g/n.config"), folder.resolve("default/g/N.config"));
+        ConfigName other = ConfigName.of("g/N");
+        ConfigVersion upper = new ConfigVersion(
+                version(1, "upper").toProto().toBuilder().setKey(other.toKey()).build(), false);
+
+        assertThatThrownBy(() -> cache().write(upper))
+                .hasMessageContaining("g/N")
+                .cause()
+                .hasMessageContaining("g/n");
+        cache().remove(other);
+
+        assertThat(kept()).isEqualTo("lower");
     }
 
     @Test

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 final class ConfigFolder {
     private final Path folder;
     private final ConfigManifest manifest;
+    private final ExportedNames names = new ExportedNames();
     private final Set<String> files = new HashSet<>();
     private final List<String> leftOut = new ArrayList<>();
     private final List<String> added = new ArrayList<>();
@@ -48,17 +49,20 @@ final class ConfigFolder {
             }
         }
         Files.createDirectories(folder);
+        for (JsonObject entry : earlier()) {
+            names.earlier(ConfigManifest.text(entry, "group"), ConfigManifest.text(entry, "file"));
+        }
     }
 
     /** Writes one entry. */
     void write(ConfigEntry entry) throws IOException {
-        String group = entry.getKey().getGroup();
-        String name = entry.getKey().getName();
-        String file = group + "/" + fileName(name, entry.getType());
-        if (!files.add(file)) {
-            // Another entry has the name that this one would get with its extension.
-            file = group + "/" + name + ".entry-" + files.size();
-            files.add(file);
+        String file = names.take(entry.getKey(), entry.getType());
+        files.add(file);
+        String alike = names.earlierInAnotherCase(file);
+        if (alike != null) {
+            // Else it would be written into, keep its name, and go in the end as that of a deleted entry.
+            Files.deleteIfExists(within(alike));
+            files.add(alike);
         }
         Path target = within(file);
         Files.createDirectories(target.getParent());
@@ -107,11 +111,6 @@ final class ConfigFolder {
             // Not written by an export, so nothing is known of what it stood for.
             return List.of();
         }
-    }
-
-    private static String fileName(String name, ConfigType type) {
-        String extension = type == ConfigType.CONFIG_TYPE_TEXT ? "txt" : ConfigText.type(type);
-        return ConfigText.typeOf(name) == type && name.contains(".") ? name : name + "." + extension;
     }
 
     /** All entries, in the order of their names. */

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** What the files of an exported folder cannot say of their entries. Written last of all: a folder with one is complete. */
 final class ConfigManifest {
     static final String NAME = "manifest.json";
+    static final String PART = NAME + ".part";
     private static final int BYTES_MAX = 64 << 20;
 
     private final Path folder;
@@ -52,7 +53,7 @@ final class ConfigManifest {
     }
 
     void write() throws IOException {
-        Path part = folder.resolve(NAME + ".part");
+        Path part = folder.resolve(PART);
         Files.writeString(
                 part, "{\"format\":1,\"entries\":[" + String.join(",", entries) + "]}\n", StandardCharsets.UTF_8);
         Files.move(part, folder.resolve(NAME), StandardCopyOption.REPLACE_EXISTING);

@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,6 +91,32 @@ class ConfigFolderTest {
 
         export("ex", "", entry("pay/b", "2"));
         assertThat(names("ex")).containsExactly("pay/b", "pay/mine");
+    }
+
+    private List<String> files(String of) throws IOException {
+        try (Stream<Path> all = Files.walk(folder.resolve(of))) {
+            return all.filter(Files::isRegularFile)
+                    .map(file -> folder.resolve(of).relativize(file).toString())
+                    .toList();
+        }
+    }
+
+    @Test
+    void aGroupMayBeNamedAsTheManifest() throws IOException {
+        CommandRun run = export("ex", "", entry("manifest.json/a", "1"), entry("manifest.json.part/b", "1"));
+
+        assertThat(run.exitCode()).as(run.err()).isEqualTo(ExitCode.OK);
+        assertThat(names("ex")).containsExactlyInAnyOrder("manifest.json/a", "manifest.json.part/b");
+    }
+
+    @Test
+    void namesThatDifferInCaseAloneAreApartOnEveryFileSystem() throws IOException {
+        export("ex", "pay", entry("pay/a", "1"));
+        export("ex", "Pay", entry("Pay/a", "2"));
+        export("ex", "pay", entry("pay/A", "3"), entry("pay/a", "4"));
+
+        assertThat(names("ex")).containsExactlyInAnyOrder("Pay/a", "pay/A", "pay/a");
+        assertThat(files("ex")).containsExactlyInAnyOrder("manifest.json", "Pay~2/a.txt", "pay/A.txt", "pay/a.entry-2");
     }
 
     @Test

@@ -1,0 +1,65 @@
+package dev.store.cli.configuration;
+
+import dev.store.api.v1.ConfigKey;
+import dev.store.api.v1.ConfigType;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Names the files of an export. No two differ in case alone, wherever it is made: it may be checked out on macOS or Windows, which
+ * would take them for one.
+ */
+final class ExportedNames {
+    private final Map<String, String> foldersByGroup = new HashMap<>();
+    private final Map<String, String> earlierFiles = new HashMap<>();
+    private final Set<String> taken = new HashSet<>(List.of(ConfigManifest.NAME, ConfigManifest.PART));
+
+    /** Takes note of a file of the export that is overwritten: groups keep their folders. */
+    void earlier(String group, String file) {
+        earlierFiles.put(foldedInItsFolder(file), file);
+        String folder = file.substring(0, Math.max(0, file.indexOf('/')));
+        if ((folder.equals(group) || folder.startsWith(group + "~")) && taken.add(folded(folder))) {
+            foldersByGroup.put(group, folder);
+        }
+    }
+
+    /** A new name, as {@code FOLDER/FILE}. */
+    String take(ConfigKey key, ConfigType type) {
+        String folder = foldersByGroup.computeIfAbsent(key.getGroup(), group -> free(group, group + "~"));
+        return free(folder + "/" + fileName(key.getName(), type), folder + "/" + key.getName() + ".entry-");
+    }
+
+    /** The file that the earlier export has in the same folder, and whose name differs from this one in case alone. */
+    @Nullable
+    String earlierInAnotherCase(String file) {
+        String before = earlierFiles.get(foldedInItsFolder(file));
+        return file.equals(before) ? null : before;
+    }
+
+    private String free(String wanted, String numbered) {
+        String name = wanted;
+        for (int number = 2; !taken.add(folded(name)); number++) {
+            name = numbered + number;
+        }
+        return name;
+    }
+
+    private static String fileName(String name, ConfigType type) {
+        String extension = type == ConfigType.CONFIG_TYPE_TEXT ? "txt" : ConfigText.type(type);
+        return ConfigText.typeOf(name) == type && name.contains(".") ? name : name + "." + extension;
+    }
+
+    private static String foldedInItsFolder(String file) {
+        int name = file.indexOf('/') + 1;
+        return file.substring(0, name) + folded(file.substring(name));
+    }
+
+    private static String folded(String name) {
+        return name.toLowerCase(Locale.ROOT);
+    }
+}
