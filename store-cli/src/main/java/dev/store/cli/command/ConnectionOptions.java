@@ -30,7 +30,7 @@ public final class ConnectionOptions implements FastOptions {
             names = "--timeout",
             paramLabel = "TIME",
             order = 101,
-            description = "Time to wait in all, as in 500ms, 5s or 1m. Default: $STORE_TIMEOUT, else 5s.")
+            description = "Time for each call to the cluster, as in 500ms, 5s or 1m. Default: $STORE_TIMEOUT, else 5s.")
     @Nullable
     String timeout;
 
