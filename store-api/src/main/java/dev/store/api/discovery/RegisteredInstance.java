@@ -6,8 +6,10 @@ import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceRef;
+import dev.store.api.v1.RegisterResponse;
 import dev.store.api.v1.UpdateInstanceRequest;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,7 @@ public final class RegisteredInstance implements AutoCloseable {
     private final ServicesClient services;
     private final InstanceRef name;
     private final Reports reports = new Reports();
+    private volatile String replacedAddress = "";
     private Instance description;
     private @Nullable CompletableFuture<Void> returning;
 
@@ -54,6 +57,18 @@ public final class RegisteredInstance implements AutoCloseable {
 
     long ttlMs() {
         return description().getTtlMs();
+    }
+
+    void registered(RegisterResponse response) {
+        replacedAddress = response.getReplacedAddress();
+    }
+
+    /**
+     * The address of the instance whose place this one has taken, if that was another address. Unless it has moved, two machines use
+     * the same node and id.
+     */
+    public Optional<String> replacedAddress() {
+        return Optional.of(replacedAddress).filter(address -> !address.isEmpty());
     }
 
     void takeOver(RegisteredInstance before) {

@@ -81,7 +81,10 @@ public final class ServicesClient {
         CompletableFuture<RegisteredInstance> asked = new CompletableFuture<>();
         TakingBack takingBack = new TakingBack(this, registered);
         var unused = own().inTurn(registered.name(), () -> send(registration.instance(), takingBack::registeredAs)
-                        .thenAccept(response -> own().take(registered)))
+                        .thenAccept(response -> {
+                            registered.registered(response);
+                            own().take(registered);
+                        }))
                 .thenCompose(done -> registered.repeatReports())
                 .whenComplete((done, failure) -> {
                     boolean told = failure == null

@@ -13,6 +13,7 @@ import dev.store.cli.command.NamedValues;
 import dev.store.cli.command.StreamCommand;
 import dev.store.cli.locks.HoldingCommand;
 import dev.store.cli.print.Json;
+import dev.store.cli.print.Text;
 import dev.store.cli.process.ProcessTree;
 import dev.store.cli.process.UserLocale;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -153,7 +155,7 @@ final class ServiceRegister extends StreamCommand {
         } catch (CompletionException e) {
             throw GrpcErrors.fromGrpc(e);
         }
-        print();
+        print(registered.replacedAddress());
         if (ttl == null && command.isEmpty()) {
             return ExitCode.OK;
         }
@@ -270,17 +272,21 @@ final class ServiceRegister extends StreamCommand {
         return path == null ? made : made.httpCheck("http", "", path, CHECK_INTERVAL);
     }
 
-    private void print() throws IOException {
+    private void print(Optional<String> replaced) throws IOException {
         if (cluster.json()) {
             context.println(new Json()
                     .object()
                     .field("service", service)
                     .field("node", node)
                     .field("id", id)
+                    .field("replaced_address", replaced.orElse(""))
                     .endObject()
                     .take());
         } else {
             context.println("registered " + service + " " + node + " " + id);
+            replaced.ifPresent(before -> context.err()
+                    .println("store: it takes the place of the instance at " + Text.harmless(before)
+                            + "; if that is another one, give each its own --node or --id"));
         }
         context.out().flush();
     }

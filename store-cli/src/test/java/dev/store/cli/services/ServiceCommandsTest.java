@@ -363,6 +363,23 @@ class ServiceCommandsTest {
     }
 
     @Test
+    void registerSaysWhenItTakesThePlaceOfAnInstanceElsewhere() throws IOException {
+        try (ScriptedMember member =
+                ScriptedMember.answering(unary(DiscoveryGrpc.getRegisterMethod(), q -> RegisterResponse.newBuilder()
+                        .setReplacedAddress("10.0.0.1")
+                        .build()))) {
+            assertThat(CommandRun.against(member.endpoint())
+                            .run("service", "register", "pay", "10.0.0.2:80")
+                            .err())
+                    .contains("place of the instance at 10.0.0.1", "--node");
+            assertThat(CommandRun.against(member.endpoint())
+                            .run("service", "register", "pay", "10.0.0.2:80", "-o", "json")
+                            .out())
+                    .contains("\"replaced_address\":\"10.0.0.1\"");
+        }
+    }
+
+    @Test
     void watchPrintsInstancesAndEndsAtItsLimit() throws IOException {
         List<WatchServicesResponse> script = List.of(
                 WatchServicesResponse.newBuilder()

@@ -128,9 +128,12 @@ final class DiscoveryService {
         InstanceRequests.instance(instance);
         rules.check(instance);
         String registration = InstanceRequests.registration("registration", request.getRegistration());
+        LiveInstance before = registry.view().find(caller.namespace(), InstanceKey.of(instance));
+        String addressBefore = before == null ? "" : before.instance().getAddress();
         return registry.register(caller, instance, registration).thenApply(result -> RegisterResponse.newBuilder()
                 .setHeader(headers.at(result.getRevision()))
                 .setTtlMs(instance.getTtlMs())
+                .setReplacedAddress(addressBefore.equals(instance.getAddress()) ? "" : addressBefore)
                 .build());
     }
 

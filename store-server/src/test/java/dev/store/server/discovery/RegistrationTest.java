@@ -133,6 +133,16 @@ class RegistrationTest {
     }
 
     @Test
+    void whoTakesThePlaceOfAnInstanceAtAnotherAddressIsTold(TestInfo test) {
+        Registration first = registration(service(test)).persistent();
+
+        assertThat(store.services().register(first).join().replacedAddress()).isEmpty();
+        assertThat(other.services().register(first).join().replacedAddress()).isEmpty();
+        assertThat(store.services().register(first.address("10.0.0.2")).join().replacedAddress())
+                .contains("10.0.0.1");
+    }
+
+    @Test
     void closingWhatWasRegisteredAnewTakesNothingAway(TestInfo test) {
         String service = service(test);
         RegisteredInstance first =
