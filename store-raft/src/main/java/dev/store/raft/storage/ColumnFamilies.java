@@ -31,11 +31,11 @@ final class ColumnFamilies implements AutoCloseable {
     private final RocksDB db;
     private final ColumnFamilyHandle rows;
     private final ColumnFamilyHandle log;
-    private final FailedFlushes failures;
+    private final BackgroundErrors failures;
 
     private ColumnFamilies(RocksDB db, List<ColumnFamilyHandle> handles, Consumer<String> onBackgroundError) {
         this.db = db;
-        this.failures = new FailedFlushes(db, onBackgroundError);
+        this.failures = new BackgroundErrors(db, onBackgroundError);
         this.rows = handles.get(0);
         this.log = handles.get(1);
     }

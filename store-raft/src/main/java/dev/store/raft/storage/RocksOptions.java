@@ -2,9 +2,6 @@ package dev.store.raft.storage;
 
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-import org.rocksdb.AbstractEventListener;
-import org.rocksdb.AbstractEventListener.EnabledEventCallback;
 import org.rocksdb.AbstractImmutableNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -15,7 +12,6 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.RocksDB;
-import org.rocksdb.Status;
 import org.rocksdb.WriteBufferManager;
 
 /** What RocksDB is told of how to keep rows. Must stay open for as long as the database is. */
@@ -29,14 +25,11 @@ final class RocksOptions implements AutoCloseable {
     /** Smaller blocks, and weaker compression of the last level, make no put or get cheaper, also with a million keys. */
     private static final int BLOCK_BYTES = 16 << 10;
 
-    private static final String BACKGROUND_ERROR = "background error of the storage";
-
     private final StorageOptions sizes;
     private final Consumer<String> onBackgroundError;
     private final Cache cache;
     private final WriteBufferManager buffers;
     private final BloomFilter filter = new BloomFilter(10);
-    private final AbstractEventListener listener;
     private final DBOptions database;
     private final ColumnFamilyOptions rows;
     private final ColumnFamilyOptions log;
@@ -46,7 +39,7 @@ final class RocksOptions implements AutoCloseable {
         this.onBackgroundError = onBackgroundError;
         this.cache = new LRUCache(sizes.blockCacheBytes());
         this.buffers = new WriteBufferManager(sizes.writeBufferBytes() * 3, cache);
-        this.listener = listener(onBackgroundError);
+        // No listener, logger or comparator in Java: see BackgroundErrors.
         this.database = new DBOptions()
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
@@ -59,8 +52,7 @@ final class RocksOptions implements AutoCloseable {
                 .setKeepLogFileNum(3)
                 .setMaxLogFileSize(4 << 20)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
-                .setStatsDumpPeriodSec(0)
-                .setListeners(List.of(listener));
+                .setStatsDumpPeriodSec(0);
         this.rows = family(table().setFilterPolicy(filter))
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setBottommostCompressionType(CompressionType.ZSTD_COMPRESSION);
@@ -111,20 +103,9 @@ final class RocksOptions implements AutoCloseable {
                 .setLevel0FileNumCompactionTrigger(LEVEL_0_FILES);
     }
 
-    private static AbstractEventListener listener(Consumer<String> onBackgroundError) {
-        // Only this event: for every other one, RocksDB's threads would enter the JVM for nothing.
-        return new AbstractEventListener(EnabledEventCallback.ON_BACKGROUND_ERROR) {
-            @Override
-            public void onBackgroundError(org.rocksdb.BackgroundErrorReason reason, @Nullable Status error) {
-                onBackgroundError.accept(BACKGROUND_ERROR + ": " + reason + " "
-                        + (error == null ? "" : error.getCodeString() + " " + error.getState()));
-            }
-        };
-    }
-
     @Override
     public void close() {
-        List.<AbstractImmutableNativeReference>of(database, rows, log, filter, buffers, cache, listener)
+        List.<AbstractImmutableNativeReference>of(database, rows, log, filter, buffers, cache)
                 .forEach(AbstractImmutableNativeReference::close);
     }
 }

@@ -1,0 +1,103 @@
+package dev.store.raft.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BackgroundErrorsTest {
+    private static final StorageOptions SMALL = new StorageOptions(1 << 20, 1 << 17, 2);
+    private static final int FILES_OF_A_COMPACTION = 4;
+
+    @Test
+    void aFlushThatFailsIsToldThoughNothingMoreIsWritten(@TempDir Path folder) throws Exception {
+        CompletableFuture<String> told = new CompletableFuture<>();
+        Path database = folder.resolve("db");
+        try (RocksStore store = RocksStore.open(database, SMALL, told::complete)) {
+            delete(database);
+            fillMemory(store);
+
+            assertThat(told.get(20, TimeUnit.SECONDS)).contains("background error", "No such file or directory");
+        }
+    }
+
+    /** Who is told ends the process, which would wait for ever for a thread of RocksDB that does so. */
+    @Test
+    void aCompactionThatFailsIsToldOnAThreadOfOurOwn(@TempDir Path folder) throws Exception {
+        CompletableFuture<String> told = new CompletableFuture<>();
+        Consumer<String> listener =
+                error -> told.complete(Thread.currentThread().getName() + ": " + error);
+        try (RocksStore store = RocksStore.open(folder, SMALL, listener)) {
+            writeFile(store);
+            damageFirstBlocks(folder);
+            causeCompaction(store);
+
+            assertThat(told.get(20, TimeUnit.SECONDS)).contains("storage-errors", "checksum mismatch");
+        }
+    }
+
+    private static void causeCompaction(RocksStore store) {
+        try {
+            for (int i = 1; i < FILES_OF_A_COMPACTION; i++) {
+                writeFile(store);
+            }
+        } catch (StorageException e) {
+            // A flush that ends after the failure tells its caller too.
+        }
+    }
+
+    private static void writeFile(RocksStore store) {
+        byte[] value = new byte[1_000];
+        new Random(1).nextBytes(value);
+        WriteImage image = new WriteImage();
+        image.put(new byte[] {'a'}, value);
+        // Files of one row each would be moved without being read.
+        image.put(new byte[] {'b'}, value);
+        store.write(image);
+        store.flush();
+    }
+
+    private static void damageFirstBlocks(Path folder) throws IOException {
+        try (DirectoryStream<Path> tables = Files.newDirectoryStream(folder, "*.sst")) {
+            for (Path table : tables) {
+                try (FileChannel file = FileChannel.open(table, StandardOpenOption.WRITE)) {
+                    file.write(ByteBuffer.allocate(100), 100);
+                }
+            }
+        }
+    }
+
+    /** As much as makes RocksDB write to a file, after which every further write may fail. */
+    private static void fillMemory(RocksStore store) {
+        try {
+            for (int i = 0; i < 400; i++) {
+                WriteImage image = new WriteImage();
+                image.put(ByteBuffer.allocate(5).put((byte) 'a').putInt(i).array(), new byte[1_000]);
+                store.write(image);
+            }
+        } catch (StorageException e) {
+            // The first write after the failure tells its caller too.
+        }
+    }
+
+    private static void delete(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            for (Path file : files.toList()) {
+                Files.delete(file);
+            }
+        }
+        Files.delete(folder);
+    }
+}
