@@ -54,15 +54,16 @@ final class Lane implements AutoCloseable {
     void finish(LongSupplier revision, Duration limit) {
         watchers.awaitRevision(revision.getAsLong(), limit);
         workload.finish();
+        workload.disconnect();
         watchers.record(recorder.worker(), revision.getAsLong(), limit);
     }
 
     @Override
     public void close() {
-        try {
+        try (watchers) {
             workload.close();
         } finally {
-            watchers.close();
+            workload.disconnect();
         }
     }
 }

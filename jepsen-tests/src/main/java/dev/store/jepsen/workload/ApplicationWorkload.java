@@ -113,8 +113,13 @@ public final class ApplicationWorkload extends ClientsWorkload {
             calls.note("saw-versions", application.versions(), Map.of("key", Application.ENTRY));
         }
         wishes.awaitNothing(applications.stream().map(Application::store).toList(), TOLD);
-        applications.forEach(Application::close);
-        fronts.close();
+    }
+
+    @Override
+    public void disconnect() {
+        try (fronts) {
+            applications.forEach(Application::close);
+        }
     }
 
     private void turn(Application application, StoreCalls calls, Random mine) {

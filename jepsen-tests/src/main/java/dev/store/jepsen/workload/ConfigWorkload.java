@@ -77,8 +77,13 @@ public final class ConfigWorkload extends ClientsWorkload {
                     follower.seen(),
                     Map.of("key", name(i % ENTRIES), "interruptions", follower.interruptions()));
         }
-        stores.forEach(StoreClient::close);
-        fronts.close();
+    }
+
+    @Override
+    public void disconnect() {
+        try (fronts) {
+            stores.forEach(StoreClient::close);
+        }
     }
 
     private void turn(StoreClient store, StoreCalls calls, Random mine) {

@@ -86,8 +86,13 @@ public final class ElectionWorkload extends ClientsWorkload {
             }
         }
         last.close();
-        stores.forEach(StoreClient::close);
-        fronts.close();
+    }
+
+    @Override
+    public void disconnect() {
+        try (fronts) {
+            stores.forEach(StoreClient::close);
+        }
     }
 
     private void turn(StoreClient store, Recorder.Worker worker, Random mine) {

@@ -49,7 +49,12 @@ public final class LockWorkload extends ClientsWorkload {
     @Override
     public void finish() {
         Fickle.awaitNobody(owners.stream().map(LockOwner::store).toList(), names, LockOwner.TTL, Await.PATIENCE);
-        owners.forEach(LockOwner::close);
-        fronts.close();
+    }
+
+    @Override
+    public void disconnect() {
+        try (fronts) {
+            owners.forEach(LockOwner::close);
+        }
     }
 }

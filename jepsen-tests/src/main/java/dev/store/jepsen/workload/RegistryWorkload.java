@@ -160,9 +160,14 @@ public final class RegistryWorkload extends ClientsWorkload {
             throw new RigException(
                     e.getMessage() + "; left: " + left().map(Object::toString).orElse("no answer"), e);
         }
-        for (StoreClient store : stores) {
-            store.close();
+    }
+
+    @Override
+    public void disconnect() {
+        try (fronts) {
+            for (StoreClient store : stores) {
+                store.close();
+            }
         }
-        fronts.close();
     }
 }

@@ -14,4 +14,10 @@ public interface Workload extends AutoCloseable {
 
     /** Last reads, once the cluster is whole again; they must succeed. */
     default void finish() {}
+
+    /**
+     * Closes the clients that outlive the traffic, however the run has ended; it may be called twice. Else they would go on dialing
+     * addresses that are no longer of the rig's network, and so leave the machine.
+     */
+    default void disconnect() {}
 }

@@ -41,13 +41,15 @@ class OperationsIT {
         Path failures = Path.of("target", "failures", "operations-" + seed);
         try (Cluster cluster = Cluster.start(3, SharedCluster.SMALL_LOG)) {
             Nemesis nemesis = new Nemesis(cluster, recorder, random);
-            try (ApplicationWorkload programs = new ApplicationWorkload(cluster.nodes(), recorder, random)) {
+            ApplicationWorkload programs = new ApplicationWorkload(cluster.nodes(), recorder, random);
+            try (programs) {
                 programs.prepare();
                 programs.start();
                 OPERATIONS.forEach(nemesis::strike);
                 programs.close();
                 nemesis.mend();
                 programs.finish();
+                programs.disconnect();
                 worker.invoke("compare-members", null, Map.of());
                 worker.ok(MemberHashes.requireEqual(cluster, Await.PATIENCE), Map.of());
                 assertThat(Judge.verdicts(recorder.history()))
@@ -57,6 +59,8 @@ class OperationsIT {
                 cluster.keepLogs(failures);
                 recorder.history().writeTo(failures);
                 throw e;
+            } finally {
+                programs.disconnect();
             }
         }
     }

@@ -1,0 +1,43 @@
+package dev.store.jepsen.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.jepsen.cluster.Await;
+import dev.store.jepsen.cluster.Cluster;
+import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.nemesis.FaultGroup;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(600)
+class LaneIT {
+    /** One for each proxy that listens. */
+    private static Set<Thread> proxies() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().equals("jepsen-link"))
+                .collect(Collectors.toSet());
+    }
+
+    @Test
+    void aRunThatEndsBeforeItsLastReadsLeavesNothingThatDials() {
+        try (Cluster cluster = Cluster.start(1, Map.of())) {
+            Set<Thread> before = proxies();
+            Set<Thread> seen = new HashSet<>();
+            for (WorkloadKind kind : WorkloadKind.values()) {
+                Lane lane = new Lane(new Cell(kind, FaultGroup.NONE, 1, 1, 1), cluster, new Recorder(), new Random(1));
+                seen.addAll(proxies());
+
+                lane.close();
+
+                Await.until(Duration.ofMinutes(1), "no proxy of " + kind.word(), () -> before.containsAll(proxies()));
+            }
+            assertThat(seen).hasSizeGreaterThan(before.size());
+        }
+    }
+}
