@@ -19,7 +19,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "version",
         header = "Show the version of this command and of the members.",
-        description = "Members that do not answer within a second are left out; exit code 0 all the same.",
+        description =
+                "Members that do not answer in time (a second unless --timeout gives more) are left out; exit code 0 all the same.",
         footer = {"", "Examples:", "  store version", "  store version --client"})
 final class VersionCommand extends CallCommand {
     private static final long USUAL_MILLIS_OF_EACH = 1_000;

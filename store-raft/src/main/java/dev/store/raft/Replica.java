@@ -95,6 +95,11 @@ public interface Replica extends AutoCloseable {
     /** The newest record of one scoped key: what a {@link #view} shows of it, for less; it may have to read a file. */
     Keyspace.Newest newest(ByteString scopedKey);
 
+    /** The same once this member is {@link #fresh}; on whichever thread finds that out, so not for an event loop to ask. */
+    default CompletableFuture<Keyspace.Newest> newest(ByteString scopedKey, ReadOptions options, Duration timeout) {
+        return fresh(options, timeout).thenApply(revision -> newest(scopedKey));
+    }
+
     /** Renews leases of a namespace. */
     CompletableFuture<KeepAliveReply> keepAlive(String namespace, List<Long> leaseIds);
 
@@ -124,14 +129,14 @@ public interface Replica extends AutoCloseable {
     /** Hands leadership to the named voter, or to the best one if the name is empty; completes with its name. */
     CompletableFuture<String> transferLeadership(Asker asker, String name);
 
-    /** The same for a caller who is not named. */
-    default CompletableFuture<String> transferLeadership(String name) {
-        return transferLeadership(Asker.getDefaultInstance(), name);
-    }
-
     /** The same; looks no longer than this for a leader. */
     default CompletableFuture<String> transferLeadership(Asker asker, String name, Duration atMost) {
         return transferLeadership(asker, name);
+    }
+
+    /** The same for a caller who is not named. */
+    default CompletableFuture<String> transferLeadership(String name) {
+        return transferLeadership(Asker.getDefaultInstance(), name);
     }
 
     /**
@@ -166,6 +171,11 @@ public interface Replica extends AutoCloseable {
      * @param patience less than these 3 s, for who has less time to stop
      */
     void handOver(Duration patience);
+
+    /** The same with all of the 3 s. */
+    default void handOver() {
+        handOver(Duration.ofSeconds(3));
+    }
 
     /** Hands leadership over if this member leads, stops taking part, and closes the storage. */
     @Override

@@ -120,14 +120,12 @@ public final class RegistryWorkload extends ClientsWorkload {
                 Fickle.perhaps(1, store.services().register(registration), mine);
         // Those that were too late for that are deregistered in the end.
         Fickle.answer(asked).ifPresent(unwanted::add);
-        asked.handle((done, failure) -> {
-                    endings.put(id, failure == null ? "answered" : failure.toString());
-                    // It failed before it was given up, and the program was told that it may have taken effect.
-                    return failure instanceof StoreException told
-                            && told.code().outcome() == ErrorCode.Outcome.UNKNOWN
-                            && doubtful.add(id);
-                })
-                .join();
+        Throwable failure = asked.handle((done, thrown) -> thrown).join();
+        endings.put(id, failure == null ? "answered" : failure.toString());
+        if (failure instanceof StoreException told && told.code().outcome() == ErrorCode.Outcome.UNKNOWN) {
+            // It failed before it was given up, and the program was told that it may have taken effect.
+            doubtful.add(id);
+        }
     }
 
     /** Those that are registered, each with how its call ended; empty if the cluster does not answer. */

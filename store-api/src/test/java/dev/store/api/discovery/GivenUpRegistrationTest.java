@@ -21,54 +21,13 @@ import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class GivenUpRegistrationTest {
-    /** Refuses to register anything once it is told to answer. */
-    private static final class Refusing extends DiscoveryGrpc.DiscoveryImplBase {
-        private final CompletableFuture<Void> answer = new CompletableFuture<>();
-        private final AtomicInteger deregistered = new AtomicInteger();
-
-        @Override
-        public void register(RegisterRequest request, StreamObserver<RegisterResponse> out) {
-            var unused = answer.thenRun(() ->
-                    out.onError(GrpcErrors.toGrpc(new StoreException(ErrorCode.PERMISSION_DENIED, "service: s"))));
-        }
-
-        @Override
-        public void deregister(DeregisterRequest request, StreamObserver<DeregisterResponse> out) {
-            deregistered.incrementAndGet();
-            out.onNext(DeregisterResponse.getDefaultInstance());
-            out.onCompleted();
-        }
-    }
-
-    @Test
-    void registrationThatWasRefusedIsNotTakenBack() throws IOException {
-        Refusing refusing = new Refusing();
-        Server member = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
-                .addService(refusing)
-                .build()
-                .start();
-        try (StoreClient client = StoreClient.connect("127.0.0.1:" + member.getPort())) {
-            ServicesClient services = client.services();
-            services.register(Registration.of("s", "h", "1").address("127.0.0.1"))
-                    .cancel(true);
-            CompletableFuture<Boolean> next = services.deregister("s", "h", "1");
-            refusing.answer.complete(null);
-
-            // One after the other: whatever follows from the refusal goes before the second.
-            assertThat(next.join()).isFalse();
-            assertThat(services.deregister("s", "h", "1").join()).isFalse();
-            assertThat(refusing.deregistered).hasValue(2);
-        } finally {
-            member.shutdownNow();
-        }
-    }
-
     /** Leaves it to the test to answer registrations, and finds nothing to remove. */
     private static final class Slow extends DiscoveryGrpc.DiscoveryImplBase {
         private final BlockingQueue<Waiting> registrations = new LinkedBlockingQueue<>();
@@ -93,38 +52,62 @@ class GivenUpRegistrationTest {
         }
     }
 
-    @Test
-    void registrationThatMayStillComeIsRemovedAfterTheMembersHaveBeenToldToRefuseIt() throws Exception {
-        Slow slow = new Slow();
-        Server member = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
+    private final Slow slow = new Slow();
+    private Server member;
+    private StoreClient client;
+
+    @BeforeEach
+    void start() throws IOException {
+        member = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
                 .addService(slow)
                 .build()
                 .start();
-        try (StoreClient client = StoreClient.builder()
+        client = StoreClient.builder()
                 .endpoints("127.0.0.1:" + member.getPort())
                 .timeout(Duration.ofMinutes(1))
-                .build()) {
-            var unused = client.services()
-                    .register(Registration.of("s", "h", "older").address("127.0.0.1"));
-            Slow.Waiting older = slow.registrations.take();
-            client.services()
-                    .register(Registration.of("s", "h", "1").address("127.0.0.1"))
-                    .cancel(true);
-            Slow.Waiting givenUp = slow.registrations.take();
-            givenUp.fail(ErrorCode.INTERNAL);
+                .build();
+    }
 
-            for (int i = 0; i < 3; i++) {
-                assertThat(slow.removals.take().getAcknowledgedBelow()).isLessThan(givenUp.sequence());
-            }
-            older.fail(ErrorCode.PERMISSION_DENIED);
-            OperationId settling = slow.removals.take();
-            while (settling.getAcknowledgedBelow() <= givenUp.sequence()) {
-                settling = slow.removals.take();
-            }
+    @AfterEach
+    void stop() {
+        client.close();
+        member.shutdownNow();
+    }
 
-            assertThat(slow.removals.take().getSequence()).isGreaterThan(settling.getSequence());
-        } finally {
-            member.shutdownNow();
+    private CompletableFuture<?> register(String id) {
+        return client.services().register(Registration.of("s", "h", id).address("127.0.0.1"));
+    }
+
+    @Test
+    void registrationThatWasRefusedIsNotTakenBack() throws InterruptedException {
+        ServicesClient services = client.services();
+        register("1").cancel(true);
+        CompletableFuture<Boolean> next = services.deregister("s", "h", "1");
+        slow.registrations.take().fail(ErrorCode.PERMISSION_DENIED);
+
+        // One after the other: whatever follows from the refusal goes before the second.
+        assertThat(next.join()).isFalse();
+        assertThat(services.deregister("s", "h", "1").join()).isFalse();
+        assertThat(slow.removals).hasSize(2);
+    }
+
+    @Test
+    void registrationThatMayStillComeIsRemovedAfterTheMembersHaveBeenToldToRefuseIt() throws Exception {
+        var unused = register("older");
+        Slow.Waiting older = slow.registrations.take();
+        register("1").cancel(true);
+        Slow.Waiting givenUp = slow.registrations.take();
+        givenUp.fail(ErrorCode.INTERNAL);
+
+        for (int i = 0; i < 3; i++) {
+            assertThat(slow.removals.take().getAcknowledgedBelow()).isLessThan(givenUp.sequence());
         }
+        older.fail(ErrorCode.PERMISSION_DENIED);
+        OperationId settling = slow.removals.take();
+        while (settling.getAcknowledgedBelow() <= givenUp.sequence()) {
+            settling = slow.removals.take();
+        }
+
+        assertThat(slow.removals.take().getSequence()).isGreaterThan(settling.getSequence());
     }
 }

@@ -29,6 +29,8 @@ final class ConfigFolder {
     private final Set<String> files = new HashSet<>();
     private final List<String> leftOut = new ArrayList<>();
     private final List<String> added = new ArrayList<>();
+    /** Entries of the export that is overwritten. */
+    private List<JsonObject> earlier = List.of();
 
     ConfigFolder(Path folder) {
         this.folder = folder;
@@ -49,7 +51,8 @@ final class ConfigFolder {
             }
         }
         Files.createDirectories(folder);
-        for (JsonObject entry : earlier()) {
+        earlier = readEarlier();
+        for (JsonObject entry : earlier) {
             names.earlier(ConfigManifest.text(entry, "group"), ConfigManifest.text(entry, "file"));
         }
     }
@@ -86,7 +89,7 @@ final class ConfigFolder {
      * @param group the group that was exported; what the folder has of others stays. Empty means all
      */
     void finish(String group) throws IOException {
-        for (JsonObject entry : earlier()) {
+        for (JsonObject entry : earlier) {
             String file = ConfigManifest.text(entry, "file");
             if (files.contains(file)) {
                 continue;
@@ -100,7 +103,7 @@ final class ConfigFolder {
         manifest.write();
     }
 
-    private List<JsonObject> earlier() throws IOException {
+    private List<JsonObject> readEarlier() throws IOException {
         try {
             List<JsonObject> entries = manifest.read();
             entries.forEach(entry -> {

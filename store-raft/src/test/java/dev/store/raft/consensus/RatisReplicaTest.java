@@ -3,6 +3,7 @@ package dev.store.raft.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ReadConsistency;
@@ -11,6 +12,7 @@ import dev.store.raft.MemberCalls;
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.ReplicaOptions.Timings;
 import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.MembershipChange;
@@ -88,6 +90,23 @@ class RatisReplicaTest {
             String follower = cluster.follower();
             assertThat(cluster.read(follower, "k1999")).isEqualTo("v1999");
             assertThat(cluster.node(follower).parts().revisions).hasSize(2_000).isSorted();
+        }
+    }
+
+    @Test
+    void theFormsOfCallsThatF19ef70HadGoOnWorking() {
+        try (Cluster cluster = Cluster.start(folder, 3)) {
+            String leader = cluster.leader();
+            cluster.put(leader, "k", "v");
+            ByteString key = ScopedKey.of("", ByteString.copyFromUtf8("k"));
+
+            assertThat(Cluster.get(cluster.replica(cluster.follower())
+                                    .newest(key, ReadOptions.getDefaultInstance(), Duration.ofSeconds(30)))
+                            .keyRecord())
+                    .extracting(found -> found.value().toStringUtf8())
+                    .isEqualTo("v");
+            cluster.replica(leader).handOver();
+            assertThat(cluster.read(cluster.leader(), "k")).isEqualTo("v");
         }
     }
 

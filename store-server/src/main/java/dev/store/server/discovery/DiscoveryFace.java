@@ -45,7 +45,8 @@ public final class DiscoveryFace implements Face {
                 registry,
                 new Heartbeats(core.replica(), registry, core.headers()),
                 core.headers(),
-                new CheckRules(core.settings().checks()));
+                new CheckRules(core.settings().checks()),
+                core.gate()::rights);
         ports.grpc()
                 .add(service.bound(watches, new ServiceWatches.Sources(view, core.records(), core.records()::reached)));
     }

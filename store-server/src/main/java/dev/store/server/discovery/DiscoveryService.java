@@ -29,7 +29,9 @@ import dev.store.api.v1.UpdateCheckResponse;
 import dev.store.api.v1.UpdateInstanceRequest;
 import dev.store.api.v1.UpdateInstanceResponse;
 import dev.store.raft.Caller;
+import dev.store.raft.access.Demand;
 import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.Rights;
 import dev.store.raft.keyspace.Requests;
 import dev.store.raft.v1.CommandResult;
 import dev.store.server.edge.Headers;
@@ -40,6 +42,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** The calls of {@code store.v1.Discovery}, less those whose answers are encoded before. */
 final class DiscoveryService {
@@ -60,12 +63,19 @@ final class DiscoveryService {
     private final Heartbeats heartbeats;
     private final Headers headers;
     private final RegistrationRules rules;
+    private final Function<Caller, Rights> rights;
 
-    DiscoveryService(Registry registry, Heartbeats heartbeats, Headers headers, RegistrationRules rules) {
+    DiscoveryService(
+            Registry registry,
+            Heartbeats heartbeats,
+            Headers headers,
+            RegistrationRules rules,
+            Function<Caller, Rights> rights) {
         this.registry = registry;
         this.heartbeats = heartbeats;
         this.headers = headers;
         this.rules = rules;
+        this.rights = rights;
     }
 
     /** The service for a port; the answers of some methods are encoded before. */
@@ -128,13 +138,23 @@ final class DiscoveryService {
         InstanceRequests.instance(instance);
         rules.check(instance);
         String registration = InstanceRequests.registration("registration", request.getRegistration());
-        LiveInstance before = registry.view().find(caller.namespace(), InstanceKey.of(instance));
-        String addressBefore = before == null ? "" : before.instance().getAddress();
+        String replaced = replacedAddress(caller, instance);
         return registry.register(caller, instance, registration).thenApply(result -> RegisterResponse.newBuilder()
                 .setHeader(headers.at(result.getRevision()))
                 .setTtlMs(instance.getTtlMs())
-                .setReplacedAddress(addressBefore.equals(instance.getAddress()) ? "" : addressBefore)
+                .setReplacedAddress(replaced)
                 .build());
+    }
+
+    /** Empty if it is the same, and for a caller who may register but not see what is registered. */
+    private String replacedAddress(Caller caller, Instance instance) {
+        LiveInstance before = registry.view().find(caller.namespace(), InstanceKey.of(instance));
+        if (before == null || before.instance().getAddress().equals(instance.getAddress())) {
+            return "";
+        }
+        Demand toSee =
+                Demand.read(AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameSpan.of(instance.getService()));
+        return rights.apply(caller).allows(toSee) ? before.instance().getAddress() : "";
     }
 
     private CompletableFuture<DeregisterResponse> deregister(Caller caller, DeregisterRequest request) {

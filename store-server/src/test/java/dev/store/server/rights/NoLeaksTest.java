@@ -14,7 +14,9 @@ import dev.store.api.v1.ConfigListRequest;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigSearchRequest;
 import dev.store.api.v1.ConfigType;
+import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.Grant;
+import dev.store.api.v1.Instance;
 import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.LeaseGrantRequest;
@@ -30,6 +32,7 @@ import dev.store.api.v1.Put;
 import dev.store.api.v1.PutRequest;
 import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeRequest;
+import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.StatusRequest;
 import dev.store.server.testing.OneNode;
 import dev.store.server.testing.TestRights;
@@ -110,6 +113,30 @@ class NoLeaksTest extends OneNode {
                         .setKeys(KeySelector.newBuilder().setPrefix(ByteString.copyFromUtf8("o")))
                         .setCountOnly(true)))
                 .hasMessageContaining("PERMISSION_DENIED");
+    }
+
+    @Test
+    void whoMayOnlyRegisterIsNotToldWhereTheInstanceWasBefore() {
+        Grant writing = Grant.newBuilder()
+                .setKind(AccessKind.ACCESS_KIND_SERVICES)
+                .addActions(AccessAction.ACCESS_ACTION_WRITE)
+                .build();
+        rights.role("registrar", writing).token("registrar", "registrar");
+
+        assertThat(replacedBy(root, "10.0.0.1")).isEmpty();
+        assertThat(replacedBy(rights.as("registrar"), "10.0.0.2")).isEmpty();
+        assertThat(replacedBy(root, "10.0.0.3")).isEqualTo("10.0.0.2");
+    }
+
+    private static String replacedBy(Channel who, String address) {
+        Instance.Builder instance = Instance.newBuilder()
+                .setService("moving")
+                .setNode("h")
+                .setId("1")
+                .setAddress(address);
+        return DiscoveryGrpc.newBlockingStub(who)
+                .register(RegisterRequest.newBuilder().setInstance(instance).build())
+                .getReplacedAddress();
     }
 
     @Test
