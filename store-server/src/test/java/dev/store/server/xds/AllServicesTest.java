@@ -80,7 +80,10 @@ class AllServicesTest extends OneNode {
 
     /** Takes the next answer over, and says of what kind it is. */
     private DeltaDiscoveryResponse next(ResourceKind expected) throws InterruptedException {
-        DeltaDiscoveryResponse answer = envoy.next();
+        return takeOver(envoy.next(), expected);
+    }
+
+    private DeltaDiscoveryResponse takeOver(DeltaDiscoveryResponse answer, ResourceKind expected) {
         assertThat(answer.getTypeUrl()).isEqualTo(expected.url());
         acknowledge(answer);
         if (expected == ResourceKind.CLUSTER) {
@@ -122,8 +125,11 @@ class AllServicesTest extends OneNode {
         envoy.send(
                 ask(ResourceKind.ROUTES).addResourceNamesSubscribe("outbound").build());
 
-        assertThat(names(next(ResourceKind.CLUSTER))).contains("front");
+        // Endpoints are asked for only once the listener is here: two answers that are due together may come in any
+        // order.
+        DeltaDiscoveryResponse clusters = envoy.next();
         next(ResourceKind.LISTENER);
+        assertThat(names(takeOver(clusters, ResourceKind.CLUSTER))).contains("front");
         next(ResourceKind.ENDPOINTS);
         next(ResourceKind.ROUTES);
     }
