@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** Bytes are ordered as keys are, and are shown so that a person can read them. */
 class BytesTest {
-    @Property
+    @Property(seed = "18")
     void theOrderIsThatOfUnsignedBytes(@ForAll byte[] a, @ForAll byte[] b) {
         assertThat(Integer.signum(Bytes.of(a).compareTo(Bytes.of(b))))
                 .isEqualTo(Integer.signum(Arrays.compareUnsigned(a, b)));

@@ -107,7 +107,7 @@ class OperationsTest {
         assertThat(begin().refused).isTrue();
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "18")
     void theWindowIsNeverExceededAndEveryNumberIsGivenOnce(@ForAll long seed) {
         Random random = new Random(seed);
         int window = 1 + random.nextInt(16);

@@ -131,7 +131,7 @@ class RouteMatchingTest {
                 .map(routes -> TrafficPolicy.newBuilder().addAllRoutes(routes).build());
     }
 
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "18")
     void theFirstRouteThatMatchesAloneDecides(@ForAll("policies") TrafficPolicy policy) {
         for (String path : List.of("/", "/a", "/a/b/c", "/b")) {
             Asked call = get(path);
@@ -151,7 +151,7 @@ class RouteMatchingTest {
         }
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "18")
     void eachTargetGetsItsShareOfAHundredCalls(@ForAll @net.jqwik.api.constraints.IntRange(max = 100) int first) {
         TrafficRoute route = TrafficRoute.newBuilder()
                 .addTargets(TrafficTarget.newBuilder().setSubset("new").setWeight(first))

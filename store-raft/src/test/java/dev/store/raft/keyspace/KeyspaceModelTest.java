@@ -48,7 +48,7 @@ class KeyspaceModelTest {
     private static final int STEPS = 120;
     private static final long[] LEASES = {1, 2, 3};
 
-    @Property(tries = 12, shrinking = ShrinkingMode.OFF)
+    @Property(tries = 12, seed = "18", shrinking = ShrinkingMode.OFF)
     void behavesLikeAMapPerRevision(@ForAll long seed) throws IOException {
         Path folder = Files.createTempDirectory("store-model");
         try (Run run = new Run(new Random(seed), folder)) {

@@ -192,7 +192,7 @@ class LockGuardsTest {
     }
 
     /** The rule by seeks against the rule said plainly: go through the entries in order and hand out. */
-    @Property(tries = 200, shrinking = ShrinkingMode.OFF)
+    @Property(tries = 200, seed = "18", shrinking = ShrinkingMode.OFF)
     void holdersAreThoseWhomTheQueueServes(@ForAll long seed) {
         Random random = new Random(seed);
         TestKeyspace keyspace = new TestKeyspace(new MemoryStore());

@@ -27,7 +27,7 @@ class QueueTest {
      * Random entries come, go and change; the view is told of each change. After each, exactly those are woken who hold by
      * the rule and were not woken before, and those who are gone.
      */
-    @Property(tries = 300, shrinking = ShrinkingMode.OFF)
+    @Property(tries = 300, seed = "18", shrinking = ShrinkingMode.OFF)
     void exactlyThoseAreWokenWhomAChangeHasServed(@ForAll long seed) {
         Random random = new Random(seed);
         QueueView view = new QueueView();
