@@ -43,9 +43,10 @@ class ConsulKeysTest extends OneNode {
 
     /** What waits is seen by its watch. */
     private CompletableFuture<Answer> waiting(String path) {
-        int before = node().server().replica().watchHub().size();
+        // The watch of an earlier query ends a moment after its answer.
+        TestCluster.await("no watch", () -> node().server().replica().watchHub().size() == 0);
         CompletableFuture<Answer> answer = consul.later(path);
-        TestCluster.await("a watch", () -> node().server().replica().watchHub().size() > before);
+        TestCluster.await("a watch", () -> node().server().replica().watchHub().size() > 0);
         return answer;
     }
 
