@@ -10,6 +10,7 @@ import dev.store.raft.consensus.folder.DataFolder;
 import dev.store.raft.consensus.folder.RaftIds;
 import dev.store.raft.consensus.internals.RatisInternals;
 import dev.store.raft.consensus.leadership.ElectionTimeouts;
+import dev.store.raft.consensus.log.CacheEviction;
 import dev.store.raft.consensus.proposal.PendingBatch;
 import dev.store.raft.consensus.proposal.Proposer;
 import dev.store.raft.consensus.transport.KnownEndpoints;
@@ -65,6 +66,8 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
     private final PeerRoutes routes;
     private final KnownEndpoints endpoints;
     private final RecipientCheck recipientCheck;
+    /** Whether the division has a log. */
+    private volatile boolean started;
 
     public RaftPort(ReplicaOptions options, Path raftFolder, Appenders appenders, StateMachine machine, Members others)
             throws IOException {
@@ -111,6 +114,7 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
 
     public void start() throws IOException {
         server.start();
+        started = true;
         leadOnAfterPauses();
         elections.started(server.getProperties());
     }
@@ -241,16 +245,16 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
                 SnapshotManagementRequest.newCreate(clientId, self, groupId, callIds.incrementAndGet(), timeoutMs, 1));
     }
 
-    /**
-     * Stops Ratis, and waits for it, but not for ever: in 3.3.0 closing the log holds its write lock while it waits for
-     * the thread that evicts cached segments, which may wait for that lock. Whatever was acknowledged is on disk already.
-     */
+    /** Stops Ratis, and waits for it, but not for ever: a disk may hang. Whatever was acknowledged is on disk already. */
     @Override
     public void close() throws IOException {
         AtomicReference<IOException> failure = new AtomicReference<>();
         Thread closing = new Thread(
                 () -> {
                     try {
+                        if (started) {
+                            CacheEviction.end(division.getRaftLog());
+                        }
                         server.close();
                     } catch (IOException e) {
                         failure.set(e);
