@@ -25,7 +25,7 @@ public final class Bench {
 
     /** Runs the command; exits with 0, with 1 if it failed, and with 2 if its arguments are wrong. */
     public static void main(String[] args) {
-        CommandLine command = new CommandLine(new Bench());
+        CommandLine command = new CommandLine(new Bench()).setCaseInsensitiveEnumValuesAllowed(true);
         command.setExecutionExceptionHandler((failure, line, parsed) -> {
             line.getErr().println("bench: " + failure.getMessage());
             if (!(failure instanceof IllegalArgumentException)) {

@@ -44,6 +44,16 @@ final class SecurityCommand implements Callable<Integer> {
     private static final String LOGINS = ", while others log in";
     private static final String PASSWORD = "bench-password";
 
+    /** What can be measured by itself: each wants minutes of warming up. */
+    enum Part {
+        GET,
+        PUT,
+        LOGINS
+    }
+
+    @Option(names = "--parts", split = ",", description = "What is measured: get, put, logins.")
+    private List<Part> parts = List.of(Part.values());
+
     @Option(names = "--blocks", description = "How often each is measured.")
     private int blocks = 3;
 
@@ -76,19 +86,24 @@ final class SecurityCommand implements Callable<Integer> {
                     Connections encrypted = new Connections(secured.endpoints(), 8, 2, proof)) {
                 Side without = new Side(OPEN, plain, open);
                 Side with = new Side(SECURED, encrypted, secured);
-                for (String workload : List.of("get", "put")) {
-                    for (Side side : List.of(without, with)) {
-                        run(workload, side, warmUp);
-                    }
-                    for (int block = 1; block <= blocks; block++) {
-                        BlockOrder.of(List.of(without, with), block).forEach(side -> measure(workload, side));
+                for (Part part : parts) {
+                    if (part == Part.LOGINS) {
+                        whileOthersLogIn(encrypted, secured);
+                    } else {
+                        inTurns(part.name().toLowerCase(Locale.ROOT), List.of(without, with));
                     }
                 }
-                whileOthersLogIn(encrypted, secured);
             }
         }
         System.out.print(Grid.of(rows()));
         return 0;
+    }
+
+    private void inTurns(String workload, List<Side> sides) {
+        sides.forEach(side -> run(workload, side, warmUp));
+        for (int block = 1; block <= blocks; block++) {
+            BlockOrder.of(sides, block).forEach(side -> measure(workload, side));
+        }
     }
 
     private void measure(String workload, Side side) {
