@@ -18,9 +18,11 @@ import dev.store.bench.load.Workloads;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
@@ -52,7 +54,7 @@ final class SecurityCommand implements Callable<Integer> {
     }
 
     @Option(names = "--parts", split = ",", description = "What is measured: get, put, logins.")
-    private List<Part> parts = List.of(Part.values());
+    private Set<Part> parts = EnumSet.allOf(Part.class);
 
     @Option(names = "--blocks", description = "How often each is measured.")
     private int blocks = 3;

@@ -125,8 +125,7 @@ class AllServicesTest extends OneNode {
         envoy.send(
                 ask(ResourceKind.ROUTES).addResourceNamesSubscribe("outbound").build());
 
-        // Endpoints are asked for only once the listener is here: two answers that are due together may come in any
-        // order.
+        // The listener first: answers that are due together come in the order of their kinds, not of the requests.
         DeltaDiscoveryResponse clusters = envoy.next();
         next(ResourceKind.LISTENER);
         assertThat(names(takeOver(clusters, ResourceKind.CLUSTER))).contains("front");
