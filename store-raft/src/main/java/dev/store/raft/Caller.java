@@ -1,6 +1,7 @@
 package dev.store.raft;
 
 import dev.store.api.v1.OperationId;
+import dev.store.raft.access.Proof;
 import dev.store.raft.keyspace.Requests;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.v1.Asker;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param namespace a valid name: what the call is about lies there
  * @param operation makes a change that is sent again take effect once; null if the caller named none
  * @param trace the span of the call; null if it is not traced
+ * @param proof mapped roles and expiry of the JWT or certificate that the caller authenticated with
  */
 public record Caller(
         String principal,
@@ -29,12 +31,25 @@ public record Caller(
         String via,
         String namespace,
         @Nullable OperationId operation,
-        @Nullable TraceContext trace) {
+        @Nullable TraceContext trace,
+        Proof proof) {
     /** Store's own interface. */
     public static final String STORE = "store.v1";
 
     /** etcd's interface, over gRPC and as JSON. */
     public static final String ETCD = "etcd";
+
+    /** A caller that presented neither a JWT nor a certificate. */
+    public Caller(
+            String principal,
+            long credential,
+            String address,
+            String via,
+            String namespace,
+            @Nullable OperationId operation,
+            @Nullable TraceContext trace) {
+        this(principal, credential, address, via, namespace, operation, trace, Proof.NONE);
+    }
 
     /** Who calls from an address without saying more. */
     public static Caller anonymous(String address, String via) {
@@ -55,26 +70,36 @@ public record Caller(
         String valid = Requests.namespace(name);
         return valid.equals(namespace)
                 ? this
-                : new Caller(principal, credential, address, via, valid, operation, trace);
+                : new Caller(principal, credential, address, via, valid, operation, trace, proof);
     }
 
     /** The same call, made by somebody who has proved who it is. */
     public Caller as(String name, long provedBy) {
-        return new Caller(name, provedBy, address, via, namespace, operation, trace);
+        return as(name, provedBy, Proof.NONE);
+    }
+
+    /** The same call, made by a caller that authenticated with a JWT or a certificate. */
+    public Caller as(String name, long provedBy, Proof other) {
+        return new Caller(name, provedBy, address, via, namespace, operation, trace, other);
+    }
+
+    /** The same call, received through another interface. */
+    public Caller through(String otherVia) {
+        return new Caller(principal, credential, address, otherVia, namespace, operation, trace, proof);
     }
 
     /** The same call, as part of a span; null for none. */
     public Caller tracedBy(@Nullable TraceContext span) {
         return Objects.equals(span, trace)
                 ? this
-                : new Caller(principal, credential, address, via, namespace, operation, span);
+                : new Caller(principal, credential, address, via, namespace, operation, span, proof);
     }
 
     /** The same caller, with another change to be made once; null for one that may be made again. */
     public Caller with(@Nullable OperationId other) {
         return Objects.equals(other, operation)
                 ? this
-                : new Caller(principal, credential, address, via, namespace, other, trace);
+                : new Caller(principal, credential, address, via, namespace, other, trace, proof);
     }
 
     /** The interface as records name it: empty for Store's own. */
@@ -102,6 +127,9 @@ public record Caller(
         }
         if (credential != 0) {
             command.setCredential(credential);
+        }
+        if (!proof.roles().isEmpty()) {
+            command.addAllRoles(proof.roles());
         }
         if (operation != null) {
             Requests.operation(operation);

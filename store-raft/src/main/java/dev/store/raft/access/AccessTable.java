@@ -4,6 +4,7 @@ import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.Grant;
+import dev.store.raft.Caller;
 import dev.store.raft.v1.AccessRoleRecord;
 import dev.store.raft.v1.AccessTokenRecord;
 import dev.store.raft.v1.AccessUserRecord;
@@ -28,6 +29,9 @@ public final class AccessTable {
 
     /** What the principals of members' own jobs begin with. */
     public static final String SYSTEM_PREFIX = "system:";
+
+    /** The prefix of principals that an identity provider authenticated: {@code idp:PROVIDER:SUBJECT}. They have no stored record. */
+    public static final String PROVIDER_PREFIX = "idp:";
 
     private final AccessMode mode;
     private final SortedMap<String, AccessUserRecord> users;
@@ -105,13 +109,42 @@ public final class AccessTable {
         if (principal.startsWith(SYSTEM_PREFIX)) {
             return Rights.ALL;
         }
+        if (principal.startsWith(PROVIDER_PREFIX)) {
+            return new Rights(principal, List.of());
+        }
         Rights known = rights.get(principal);
         if (known == null) {
-            known = new Rights(principal, grants(principal));
+            known = new Rights(principal, grants(rolesOf(principal)));
             // Callers name only principals that have proved to exist, so there are no more than in the table.
             rights.put(principal, known);
         }
         return known;
+    }
+
+    /**
+     * The permissions of a principal, whether they are enforced or not.
+     *
+     * @param mappedRoles the roles from an identity provider's rules; ignored for every other principal
+     */
+    public Rights rights(String principal, List<String> mappedRoles) {
+        return principal.startsWith(PROVIDER_PREFIX) ? new Rights(principal, grants(mappedRoles)) : rights(principal);
+    }
+
+    /** The permissions of a caller, whether they are enforced or not. */
+    public Rights rights(Caller caller) {
+        Proof proof = caller.proof();
+        Rights held = rights(caller.principal(), proof.roles());
+        return proof.note().isEmpty() ? held : held.withNote(proof.note());
+    }
+
+    /** What a caller may do in the current mode. */
+    public Rights inForce(Caller caller) {
+        return mode == AccessMode.ACCESS_MODE_ENFORCE ? rights(caller) : Rights.ALL;
+    }
+
+    /** The names of a caller's roles, sorted. */
+    public List<String> rolesOf(Caller caller) {
+        return caller.principal().startsWith(PROVIDER_PREFIX) ? caller.proof().roles() : rolesOf(caller.principal());
     }
 
     /** What a principal may do here and now. */
@@ -150,9 +183,9 @@ public final class AccessTable {
                                 && rights(TOKEN_PREFIX + token.getKey()).allows(change));
     }
 
-    private List<HeldGrant> grants(String principal) {
+    private List<HeldGrant> grants(List<String> roleNames) {
         List<HeldGrant> held = new ArrayList<>();
-        for (String role : rolesOf(principal)) {
+        for (String role : roleNames) {
             List<Grant> grants = grantsOf(role);
             if (grants != null) {
                 grants.forEach(grant -> held.add(new HeldGrant(role, grant)));

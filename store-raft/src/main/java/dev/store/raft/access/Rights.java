@@ -16,6 +16,7 @@ public final class Rights {
     private final String principal;
     private final List<HeldGrant> grants;
     private final boolean all;
+    private String note = "";
 
     private Rights(String principal, List<HeldGrant> grants, boolean all) {
         this.principal = principal;
@@ -25,6 +26,13 @@ public final class Rights {
 
     Rights(String principal, List<HeldGrant> grants) {
         this(principal, List.copyOf(grants), false);
+    }
+
+    /** The same permissions, with a remark that is appended to the text of each denial. */
+    Rights withNote(String text) {
+        Rights noted = new Rights(principal, grants);
+        noted.note = "; " + text;
+        return noted;
     }
 
     /** All grants, in the order of the roles. */
@@ -101,7 +109,7 @@ public final class Rights {
         String who = principal.isEmpty() ? "an anonymous caller" : PrintableText.of(principal);
         return new StoreException(
                 ErrorCode.PERMISSION_DENIED,
-                who + " may not do this (expected: a role with " + missing + ")",
+                who + " may not do this (expected: a role with " + missing + ")" + note,
                 Map.of("principal", principal.isEmpty() ? AccessTable.ANONYMOUS : principal),
                 null);
     }

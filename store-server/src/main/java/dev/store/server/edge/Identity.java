@@ -1,13 +1,32 @@
 package dev.store.server.edge;
 
+import dev.store.raft.Caller;
+import dev.store.raft.access.Proof;
+import java.util.List;
+
 /**
- * Who somebody has proved to be.
+ * The result of authentication.
  *
- * @param principal a user, a token of a service, or empty for who proves nothing
- * @param credential number of the token that proved it, if that can be revoked; 0 for none
- * @param expiresAtMs when what proved it is over, in ms since 1970, if the number does not say; 0 for never
+ * @param principal a user, a service token, an identity of a provider, or empty for an anonymous caller
+ * @param credential the id of the stored token that was presented; 0 for none
+ * @param proof mapped roles and expiry of a JWT or certificate
  */
-public record Identity(String principal, long credential, long expiresAtMs) {
-    /** Who proves nothing. */
+public record Identity(String principal, long credential, Proof proof) {
+    /** A caller that presented no credential. */
     public static final Identity ANONYMOUS = new Identity("", 0, 0);
+
+    /** An identity whose roles are stored in the cluster. */
+    public Identity(String principal, long credential, long expiresAtMs) {
+        this(principal, credential, expiresAtMs == 0 ? Proof.NONE : new Proof(List.of(), expiresAtMs, ""));
+    }
+
+    /** When the JWT or certificate expires, in ms since 1970; 0 if there is neither. */
+    public long expiresAtMs() {
+        return proof.expiresAtMs();
+    }
+
+    /** The given call, made by this identity. */
+    public Caller of(Caller call) {
+        return call.as(principal, credential, proof);
+    }
 }

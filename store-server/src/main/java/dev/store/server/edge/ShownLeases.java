@@ -42,7 +42,7 @@ public final class ShownLeases {
 
     /** What a caller may know now. */
     public static ShownLeases to(Caller caller, Replica replica) {
-        return new ShownLeases(replica, caller.namespace(), replica.access().inForce(caller.principal()));
+        return new ShownLeases(replica, caller.namespace(), replica.access().inForce(caller));
     }
 
     /** The leases of the caller's namespace with greater numbers than one, in order. */

@@ -79,7 +79,7 @@ final class EtcdRules {
     /** To see a role, which everybody may see who has it. */
     static <Q> Rule<Q> ofOwnRole(Gate gate, Function<Q, String> role) {
         return Rule.shows((rights, caller, request) -> {
-            if (!gate.table().rolesOf(caller.principal()).contains(role.apply(request))) {
+            if (!gate.table().rolesOf(caller).contains(role.apply(request))) {
                 rights.demand(ACCESS);
             }
         });
