@@ -23,8 +23,11 @@ public final class FeatureLevel {
     /** Commands are held against the rights of who asks, see {@link AccessCheck}. */
     public static final int ACCESS = 3;
 
+    /** Leases and operation ids belong to the principal that created them. */
+    public static final int OWNERSHIP = 4;
+
     /** The newest rules that this version knows. */
-    public static final int NEWEST = ACCESS;
+    public static final int NEWEST = OWNERSHIP;
 
     private FeatureLevel() {}
 
