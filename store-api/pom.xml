@@ -105,7 +105,7 @@
         <configuration>
           <oldVersion>
             <file>
-              <path>${project.basedir}/src/test/released/f19ef70.jar</path>
+              <path>${project.basedir}/src/test/released/c3596341.jar</path>
             </file>
           </oldVersion>
           <newVersion>

@@ -3,21 +3,25 @@ package dev.store.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.error.ErrorCode;
+import dev.store.cli.command.Context;
 import dev.store.cli.command.ExitCode;
+import dev.store.cli.print.Terminal;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * Scripts that were written for a released commit go on working. With {@code -Dreleased.record} what there is now is written
- * down instead of compared: once, when a commit is released.
+ * Scripts that were written for a released commit keep working. With {@code -Dreleased.record}, the commands of this build
+ * are added to the list. Do that once, when a commit is released.
  */
 class ReleasedCommandsTest {
     private static final Path COMMANDS = Path.of("src", "test", "resources", "released", "commands.txt");
@@ -31,9 +35,19 @@ class ReleasedCommandsTest {
         for (ErrorCode code : ErrorCode.values()) {
             lines.add("exit code of " + code + ": " + ExitCode.of(code));
         }
+        for (Method method : Store.class.getMethods()) {
+            if (method.getDeclaringClass() == Store.class) {
+                lines.add(method.toGenericString());
+            }
+        }
+        // Callers of Store.run construct these.
+        for (Class<?> argument : List.of(Context.class, Terminal.class)) {
+            Stream.of(argument.getConstructors()).forEach(constructor -> lines.add(constructor.toGenericString()));
+        }
         if (System.getProperty("released.record") != null) {
-            Files.createDirectories(COMMANDS.getParent());
-            Files.write(COMMANDS, lines);
+            Set<String> all = new TreeSet<>(lines);
+            all.addAll(Files.readAllLines(COMMANDS));
+            Files.write(COMMANDS, all);
         }
 
         List<String> released = Files.readAllLines(COMMANDS);

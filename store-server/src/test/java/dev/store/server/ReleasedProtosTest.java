@@ -8,9 +8,11 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
+import dev.store.raft.v1.AccessUserRecord;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.InstanceRecord;
+import dev.store.raft.v1.KeepAliveReply;
 import dev.store.raft.v1.LockOwnerRecord;
 import dev.store.server.testing.Released;
 import io.grpc.ServiceDescriptor;
@@ -32,6 +34,12 @@ class ReleasedProtosTest {
             dev.store.api.v1.DiscoveryGrpc.getServiceDescriptor(),
             dev.store.api.v1.ConfigGrpc.getServiceDescriptor(),
             dev.store.api.v1.LocksGrpc.getServiceDescriptor(),
+            dev.store.api.v1.AccessGrpc.getServiceDescriptor(),
+            dev.store.api.v1.TrafficGrpc.getServiceDescriptor(),
+            dev.store.api.v1.XdsGrpc.getServiceDescriptor(),
+            dev.store.server.xds.v3.AggregatedDiscoveryServiceGrpc.getServiceDescriptor(),
+            dev.store.server.xds.v3.LoadReportingServiceGrpc.getServiceDescriptor(),
+            dev.store.server.peer.v1.XdsPeerGrpc.getServiceDescriptor(),
             dev.store.server.etcd.v3.KVGrpc.getServiceDescriptor(),
             dev.store.server.etcd.v3.LockGrpc.getServiceDescriptor(),
             dev.store.server.etcd.v3.ElectionGrpc.getServiceDescriptor(),
@@ -39,6 +47,8 @@ class ReleasedProtosTest {
             dev.store.server.peer.v1.MemberGrpc.getServiceDescriptor());
     private static final List<FileDescriptor> STORED = List.of(
             Command.getDescriptor().getFile(),
+            AccessUserRecord.getDescriptor().getFile(),
+            KeepAliveReply.getDescriptor().getFile(),
             ConfigRecord.getDescriptor().getFile(),
             InstanceRecord.getDescriptor().getFile(),
             LockOwnerRecord.getDescriptor().getFile());

@@ -11,7 +11,7 @@ import java.util.Set;
 /** Says what a program that reads an earlier answer would miss in a later one. What was added is no difference. */
 final class Additions {
     /** What depends on the moment, or is said in words that may change. */
-    private static final Set<String> OF_THE_MOMENT = Set.of("hint", "message", "remaining_ms");
+    private static final Set<String> OF_THE_MOMENT = Set.of("hint", "message", "remaining_ms", "refused");
 
     private final boolean values;
     private final List<String> missing = new ArrayList<>();

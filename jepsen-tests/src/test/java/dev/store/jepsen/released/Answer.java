@@ -21,8 +21,16 @@ record Answer(String command, int exitCode, JsonElement output) {
     private static final Gson GSON =
             new GsonBuilder().disableHtmlEscaping().serializeNulls().create();
 
+    /** Runs the command through the launcher, in a JVM of its own. */
     static Answer of(StoreCommand store, String command) {
-        StoreCommand.Result result = store.shell("bin/store " + command + " -o json");
+        return of(command, store.shell("bin/store " + command + " -o json"));
+    }
+
+    static Answer of(InProcessCommand store, String command) {
+        return of(command, store.run(command + " -o json"));
+    }
+
+    private static Answer of(String command, StoreCommand.Result result) {
         return new Answer(command, result.exitCode(), json(result.output().strip()));
     }
 

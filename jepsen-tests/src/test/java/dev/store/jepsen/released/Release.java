@@ -19,6 +19,12 @@ import java.util.stream.Stream;
  * @param folder named after the commit
  */
 record Release(Path folder) {
+    /** The files that the recorded commands name. */
+    static final List<String> INPUTS = List.of("txn.json", "schema.json", "policy.yaml", "password.txt");
+
+    /** Where the commands keep their contexts, relative to their directory. */
+    static final String CONTEXTS = "store/contexts.yaml";
+
     private static final Path ALL = Path.of("src", "test", "resources", "released");
 
     /** All releases whose data must open. */
@@ -32,7 +38,7 @@ record Release(Path folder) {
 
     /** All releases that programs were written against. */
     static Stream<Release> promised() {
-        return Stream.of(new Release(shared("f19ef70")));
+        return Stream.of("f19ef70", "c3596341").map(Release::shared).map(Release::new);
     }
 
     /** A file that all releases share. */
@@ -57,14 +63,31 @@ record Release(Path folder) {
 
     /** The command {@code store} for a node, in a folder with the files that the commands name. */
     static StoreCommand command(Path folder, Node node) {
-        for (String input : List.of("txn.json", "schema.json")) {
+        for (String input : INPUTS) {
             try {
                 Files.copy(shared(input), folder.resolve(input), StandardCopyOption.REPLACE_EXISTING);
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot copy " + input + " to " + folder, e);
             }
         }
-        return new StoreCommand(Distribution.find(), folder, Map.of("STORE_ENDPOINTS", node.clientEndpoint()));
+        return new StoreCommand(Distribution.find(), folder, environment(folder, node));
+    }
+
+    /** The same command, run in this JVM. */
+    static InProcessCommand inProcess(Path folder, Node node) {
+        return new InProcessCommand(ALL, environment(folder, node));
+    }
+
+    private static Map<String, String> environment(Path folder, Node node) {
+        return Map.of(
+                "STORE_ENDPOINTS", node.clientEndpoint(),
+                "XDG_CONFIG_HOME", folder.toString(),
+                "STORE_TIMEOUT", "30s");
+    }
+
+    /** Its contexts file, with the context {@code ci}, which holds a service token. The oldest releases have none. */
+    Path contexts() {
+        return folder.resolve("contexts.yaml");
     }
 
     /** Types the commands of a file and returns what they answered, one line each. */

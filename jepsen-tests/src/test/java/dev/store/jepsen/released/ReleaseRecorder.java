@@ -40,6 +40,7 @@ class ReleaseRecorder {
             record(release, store, "status.txt");
             run(store, "snapshot", "save", release.backup().toAbsolutePath().toString());
             run(store, "config", "export", release.export().toAbsolutePath().toString());
+            recordContexts(release, store, node);
             ClientCaches.fill(node.clientEndpoint(), release.caches());
             node.kill();
             zip(node.data(), release.data());
@@ -50,6 +51,16 @@ class ReleaseRecorder {
         List<String> lines =
                 Release.type(store, commands).stream().map(Answer::line).toList();
         Files.write(release.answersTo(commands), lines);
+    }
+
+    private void recordContexts(Release release, StoreCommand store, Node node) throws IOException {
+        String token = release.answers("writes.txt").stream()
+                .filter(answer -> answer.command().startsWith("token create ci "))
+                .map(answer -> answer.output().getAsJsonObject().get("token").getAsString())
+                .findFirst()
+                .orElseThrow();
+        run(store, "context", "add", "ci", "--endpoints", node.clientEndpoint(), "--token", token);
+        Files.writeString(release.contexts(), Files.readString(folder.resolve(Release.CONTEXTS)));
     }
 
     /** Its lease stands still while no node runs, so it is held in each build that opens the folder. */

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Timeout;
@@ -25,6 +26,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(1_800)
 class ReleasedIT {
     private static final String ALL = "dev.store.jepsen.released.Release#all";
+    private static final int DENIED = 7;
+
+    /** The commands that run through {@code bin/store}, because they depend on its locale, class path or exit code. */
+    private static final Pattern LAUNCHED =
+            Pattern.compile("(put|get) names/|get absent|service register old |lock show |txn ");
 
     @TempDir
     Path folder;
@@ -37,38 +43,55 @@ class ReleasedIT {
             unzip(release.data(), node.data());
             node.start();
             cluster.awaitReady(Await.PATIENCE);
-            StoreCommand store = Release.command(folder, node);
+            InProcessCommand store = Release.inProcess(folder, node);
 
-            requireAnswers(release, store, "reads.txt", Additions::missingContent);
-            requireAnswers(release, store, "status.txt", Additions::missingShape);
-            assertThat(store.run(
-                                    "config",
-                                    "import",
-                                    release.export().toAbsolutePath().toString(),
-                                    "-n",
-                                    "imported")
-                            .exitCode())
-                    .isZero();
-            assertThat(store.run("config", "get", "pay/limits.yaml", "-n", "imported")
-                            .output())
-                    .contains("max: 1");
+            requireAnswers(release, node, "reads.txt", Additions::missingContent);
+            requireAnswers(release, node, "status.txt", Additions::missingShape);
+            succeed(store, "config import '" + release.export().toAbsolutePath() + "' -n imported");
+            assertThat(succeed(store, "config get pay/limits.yaml -n imported")).contains("max: 1");
+            if (Files.exists(release.contexts())) {
+                requireCredentials(release, store);
+                succeed(store, "lease keep-alive 4711 --once");
+                succeed(store, "lease revoke 4711");
+            }
         }
+    }
+
+    /** The stored token and password still authenticate, and the stored roles allow what they did and no more. */
+    private void requireCredentials(Release release, InProcessCommand store) throws IOException {
+        Path contexts = folder.resolve(Release.CONTEXTS);
+        Files.createDirectories(contexts.getParent());
+        Files.copy(release.contexts(), contexts);
+        assertThat(succeed(store, "whoami --context ci")).startsWith("token:ci");
+        succeed(store, "login root --password-stdin < password.txt");
+        succeed(store, "context use default");
+        succeed(store, "access mode enforce");
+
+        succeed(store, "put shop/cart 1 --context ci");
+        assertThat(store.run("get greeting --context ci").exitCode()).isEqualTo(DENIED);
+    }
+
+    private static String succeed(InProcessCommand store, String line) {
+        StoreCommand.Result result = store.run(line);
+        assertThat(result.exitCode()).as("%s: %s", line, result.output()).isZero();
+        return result.output();
     }
 
     @ParameterizedTest
     @MethodSource(ALL)
-    void aSnapshotBecomesANewClusterWithAllOfIt(Release release) {
+    void aSnapshotBecomesANewClusterWithAllOfIt(Release release) throws IOException {
         try (Cluster restored = Cluster.create(0, Map.of("cluster.name", "restored"))) {
             Node node = restored.newJoiner("r1");
             node.set("cluster.join", "false");
-            StoreCommand store = Release.command(folder, node);
-            StoreCommand.Result made = store.run(
-                    "snapshot",
-                    "restore",
-                    release.backup().toAbsolutePath().toString(),
-                    "--cluster.name=restored",
-                    "--node.name=r1",
-                    "--node.data=" + node.data());
+            InProcessCommand store = Release.inProcess(folder, node);
+            StoreCommand.Result made = Release.command(folder, node)
+                    .run(
+                            "snapshot",
+                            "restore",
+                            release.backup().toAbsolutePath().toString(),
+                            "--cluster.name=restored",
+                            "--node.name=r1",
+                            "--node.data=" + node.data());
             assertThat(made.exitCode()).as(made.output()).isZero();
             node.start();
             restored.awaitReady(Await.PATIENCE);
@@ -81,6 +104,9 @@ class ReleasedIT {
                             .isEmpty();
                 }
             }
+            if (Files.exists(release.contexts())) {
+                requireCredentials(release, store);
+            }
         }
     }
 
@@ -89,7 +115,7 @@ class ReleasedIT {
     @MethodSource("dev.store.jepsen.released.Release#promised")
     void commandsThatChangeSomethingAnswerAsTheyDid(Release release) {
         try (Cluster cluster = Cluster.start(1, Map.of("history.keep-time", "1d"))) {
-            requireAnswers(release, Release.command(folder, cluster.leader()), "writes.txt", Additions::missingShape);
+            requireAnswers(release, cluster.leader(), "writes.txt", Additions::missingShape);
         }
     }
 
@@ -99,14 +125,15 @@ class ReleasedIT {
         assertThat(ClientCaches.read(release.caches())).contains("host-1/a", "max=1");
     }
 
-    private static void requireAnswers(
-            Release release,
-            StoreCommand store,
-            String commands,
-            BiFunction<JsonElement, JsonElement, List<String>> compare) {
+    private void requireAnswers(
+            Release release, Node node, String commands, BiFunction<JsonElement, JsonElement, List<String>> compare) {
+        StoreCommand launcher = Release.command(folder, node);
+        InProcessCommand store = Release.inProcess(folder, node);
         List<String> differences = new ArrayList<>();
         for (Answer before : release.answers(commands)) {
-            Answer now = Answer.of(store, before.command());
+            Answer now = LAUNCHED.matcher(before.command()).lookingAt()
+                    ? Answer.of(launcher, before.command())
+                    : Answer.of(store, before.command());
             if (now.exitCode() != before.exitCode()) {
                 differences.add(before.command() + ": exit code " + now.exitCode() + " (expected: " + before.exitCode()
                         + ") " + now.output());

@@ -47,8 +47,8 @@ import java.util.Random;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * Writes a log with commands of every kind, and the hash that the state has after each entry. The log that lies beside the
- * tests was written by running this with the classes of the first release; it is not to be written again.
+ * Writes a log with commands of every kind, and the state hash after each entry. Run it once for each release, with the
+ * classes of that release. The arguments are the file and the feature level of the entries.
  */
 final class ReleasedLog {
     private static final long CLIENT = 77;
@@ -56,6 +56,7 @@ final class ReleasedLog {
 
     private final Random random = new Random(4711);
     private final TestKeyspace test = new TestKeyspace(new MemoryStore());
+    private final RandomAccessCommands access = new RandomAccessCommands(random);
     private final DataOutputStream out;
     private long sequence;
 
@@ -67,6 +68,7 @@ final class ReleasedLog {
         try (DataOutputStream out =
                 new DataOutputStream(new GZIPOutputStream(Files.newOutputStream(Path.of(args[0]))))) {
             ReleasedLog log = new ReleasedLog(out);
+            log.test.level = Integer.parseInt(args[1]);
             log.limits();
             for (int i = 0; i < 1_500; i++) {
                 log.randomEntry();
@@ -157,6 +159,9 @@ final class ReleasedLog {
                 command.addGrants(
                         GrantLease.newBuilder().setLeaseId(randomLease()).setTtlMs(4_000));
                 command.addRevokes(randomLease());
+            }
+            if (test.level >= FeatureLevel.ACCESS) {
+                command = access.vary(command, test.wallTimeMs);
             }
             boolean repeated = sequence > 0 && random.nextInt(10) == 0;
             commands.add(

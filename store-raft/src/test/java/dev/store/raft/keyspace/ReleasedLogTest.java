@@ -10,18 +10,20 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.zip.GZIPInputStream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ReleasedLogTest {
     /**
-     * Members of two versions run side by side while a cluster is upgraded, and each compares its hashes with the others'.
-     * Whoever fails here has changed what a command does, or the text of an error: the answer to a failed operation is kept,
-     * with its text, in the state.
+     * During a rolling upgrade, members of two versions apply the same entries and compare their state hashes. A failure
+     * here means that a command has a different effect at a released feature level. At level 1, that includes the text of an
+     * error, because the response to a failed operation is part of the state.
      */
-    @Test
-    void everyEntryOfTheFirstReleaseIsAppliedToTheVerySameState() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"released-log.gz", "released-log-c3596341.gz"})
+    void everyEntryOfAReleasedLogIsAppliedToTheSameState(String log) throws IOException {
         TestKeyspace test = new TestKeyspace(new MemoryStore());
-        try (InputStream file = Objects.requireNonNull(ReleasedLogTest.class.getResourceAsStream("released-log.gz"));
+        try (InputStream file = Objects.requireNonNull(ReleasedLogTest.class.getResourceAsStream(log));
                 DataInputStream in = new DataInputStream(new GZIPInputStream(file))) {
             int entries = 0;
             for (int size = readSize(in); size >= 0; size = readSize(in)) {

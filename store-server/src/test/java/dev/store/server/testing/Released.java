@@ -6,24 +6,28 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What the released commits offered, a line each, in files below {@code src/test/resources/released}. With {@code
- * -Dreleased.record} what is offered now is written there instead of compared: once, when a commit is released.
+ * The lists in {@code src/test/resources/released}, which have one line for each item that a released commit offered.
+ * With {@code -Dreleased.record}, the items of this build are added to a list. Do that once, when a commit is released.
  */
 public final class Released {
     private static final Path FOLDER = Path.of("src", "test", "resources", "released");
 
     private Released() {}
 
-    /** The lines of a file that stand for nothing that is offered now. */
+    /** Returns the lines of a list that this build no longer offers. */
     public static List<String> missing(String file, Collection<String> now) {
         Path path = FOLDER.resolve(file);
         try {
             if (System.getProperty("released.record") != null) {
-                Files.createDirectories(FOLDER);
-                Files.write(path, new TreeSet<>(now));
+                Set<String> all = new TreeSet<>(now);
+                if (Files.exists(path)) {
+                    all.addAll(Files.readAllLines(path));
+                }
+                Files.write(path, all);
             }
             return Files.readAllLines(path).stream()
                     .filter(line -> !now.contains(line))

@@ -2,18 +2,19 @@ package dev.store.server.etcd.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import dev.store.server.testing.Released;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ReleasedRoutesTest {
     @Test
-    void everyReleasedPathOfTheJsonGatewayIsStillServed() throws IOException {
-        Path released = Path.of("src", "test", "resources", "released", "routes.txt");
+    void everyReleasedPathOfTheJsonGatewayIsStillServed() {
+        List<String> served = EtcdPaths.METHODS.keySet().stream()
+                .flatMap(path -> Stream.of("/v3" + path, "/v3beta" + path))
+                .filter(path -> EtcdPaths.method(path) != null)
+                .toList();
 
-        assertThat(Files.readAllLines(released))
-                .isNotEmpty()
-                .allSatisfy(path -> assertThat(EtcdPaths.method(path)).as(path).isNotNull());
+        assertThat(Released.missing("routes.txt", served)).isEmpty();
     }
 }
