@@ -115,6 +115,8 @@ public final class GrpcMembers implements Members, AutoCloseable {
                 .eventLoopGroup(eventLoops)
                 .channelType(NioSocketChannel.class)
                 .withOption(ChannelOption.ALLOCATOR, SocketBuffers.ofProcess())
+                // The JVM's proxy settings are meant for identity providers and collectors, not for members.
+                .proxyDetector(address -> null)
                 .directExecutor()
                 .maxInboundMessageSize(MAX_ANSWER_BYTES)
                 .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
