@@ -25,6 +25,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
             "org.apache.ratis", Level.ERROR,
             "io.netty", Level.WARN,
             "io.grpc", Level.WARN,
+            "com.linecorp.armeria", Level.WARN,
             // Would tell of each keyword that a user's schema has beside those of its draft.
             "com.networknt", Level.ERROR);
 

@@ -48,6 +48,8 @@ final class ProcessLog {
         context.getLogger("org.apache.ratis").setLevel(details ? theirs : ch.qos.logback.classic.Level.ERROR);
         context.getLogger("io.netty").setLevel(theirs);
         context.getLogger("io.grpc").setLevel(theirs);
+        // Below INFO, Armeria logs the bytes of requests, including passwords and tokens.
+        context.getLogger("com.linecorp.armeria").setLevel(details ? ch.qos.logback.classic.Level.INFO : theirs);
         if (details) {
             // Would show each frame, and with it the passwords and tokens of callers.
             context.getLogger("io.grpc.netty").setLevel(ch.qos.logback.classic.Level.INFO);

@@ -67,6 +67,20 @@ class ProcessLogTest {
     }
 
     @Test
+    void theHttpLibraryIsQuietByDefaultAndNeverLogsRequests() {
+        org.slf4j.Logger http = LoggerFactory.getLogger("com.linecorp.armeria.common.Flags");
+        try {
+            ProcessLog.open("info", error -> {});
+            assertThat(http.isInfoEnabled()).isFalse();
+            ProcessLog.open("trace", error -> {});
+            assertThat(http.isInfoEnabled()).isTrue();
+            assertThat(http.isDebugEnabled()).isFalse();
+        } finally {
+            ProcessLog.open("info", error -> {});
+        }
+    }
+
+    @Test
     void memoryThatRanOutIsNoticedThoughALibraryCaughtItAndItsLinesAreNotWritten() {
         List<OutOfMemoryError> noticed = new ArrayList<>();
         ProcessLog.open("error", error -> {
