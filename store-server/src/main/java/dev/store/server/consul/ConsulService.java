@@ -13,6 +13,7 @@ import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.server.http.Calls;
 import dev.store.server.http.LargeBodies;
+import dev.store.server.http.RequestTimeouts;
 import dev.store.server.http.WholeAnswers;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -42,8 +43,6 @@ final class ConsulService implements WholeAnswers {
 
     @Override
     public HttpResponse serve(ServiceRequestContext context, HttpRequest request) {
-        // Some wait for changes; the calls beneath have limits of their own.
-        context.clearRequestTimeout();
         ConsulRoutes.Found found = routes.find(below(context));
         if (found == null) {
             return error(ConsulException.notFound("Invalid URL path: not a recognized HTTP API endpoint"), context);
@@ -51,7 +50,9 @@ final class ConsulService implements WholeAnswers {
         if (!found.route().methods().contains(request.method())) {
             return error(new ConsulException(405, "method " + request.method() + " not allowed"), context);
         }
-        return HttpResponse.of(request.aggregate().thenCompose(whole -> answer(context, whole, found)));
+        // Blocking queries wait for changes, and the other calls have timeouts of their own.
+        return HttpResponse.of(
+                RequestTimeouts.readBodyThenWait(context, request).thenCompose(whole -> answer(context, whole, found)));
     }
 
     /** The path as it was sent: slashes in a row make another key, and a normalized path has lost them. */

@@ -51,7 +51,7 @@ final class FirstBytes extends ChannelDuplexHandler {
         }
         seen = null;
         byte first = all.getByte(all.readerIndex());
-        if (http != null && same < HTTP_2.length() && first >= 'A' && first <= 'Z') {
+        if (http != null && same < HTTP_2.length() && beginsHttp1(first)) {
             takeFromGrpc(context, all, http);
         } else {
             var unused = held().removeAndWriteAll();
@@ -59,6 +59,11 @@ final class FirstBytes extends ChannelDuplexHandler {
             context.pipeline().remove(this);
             context.fireChannelRead(all);
         }
+    }
+
+    /** A request begins with its method, but empty lines may precede it (RFC 9112, 2.2). */
+    private static boolean beginsHttp1(byte first) {
+        return (first >= 'A' && first <= 'Z') || first == '\r' || first == '\n';
     }
 
     private void takeFromGrpc(ChannelHandlerContext context, ByteBuf bytes, HttpHandover handover) {

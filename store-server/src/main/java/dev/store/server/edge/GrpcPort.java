@@ -30,7 +30,9 @@ public final class GrpcPort {
     /** The transport's bound for one message; requests are held to {@link Limits#REQUEST_BYTES} with a better error. */
     private static final int MAX_MESSAGE_BYTES = 4 * 1024 * 1024;
 
-    private static final int MAX_HEADER_BYTES = 16 * 1024;
+    /** The limit for the headers of a request, on gRPC and HTTP. A JWT with hundreds of groups must fit. */
+    public static final int MAX_HEADER_BYTES = 64 * 1024;
+
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
     /** Header that names the address for which a part of this process makes a call. */

@@ -18,6 +18,7 @@ import dev.store.raft.access.Demand;
 import dev.store.raft.access.NameSpan;
 import dev.store.server.http.Calls;
 import dev.store.server.http.LargeBodies;
+import dev.store.server.http.Utf8Targets;
 import dev.store.server.http.WholeAnswers;
 import dev.store.server.records.KnownService;
 import java.io.IOException;
@@ -50,6 +51,9 @@ final class EurekaService implements WholeAnswers {
 
     @Override
     public HttpResponse serve(ServiceRequestContext context, HttpRequest request) {
+        if (!Utf8Targets.isValid(context)) {
+            return HttpResponse.of(HttpStatus.BAD_REQUEST, MediaType.PLAIN_TEXT_UTF_8, Utf8Targets.ERROR);
+        }
         String path = context.decodedPath().substring(PATH.length());
         List<String> parts = List.of((path.startsWith(VERSION) ? path.substring(VERSION.length()) : path).split("/"));
         boolean json = request.headers().get(HttpHeaderNames.ACCEPT, "").contains("json");

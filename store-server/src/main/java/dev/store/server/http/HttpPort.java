@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** What a node answers over HTTP, on Armeria. Without a port that opens, none of Armeria's classes is loaded. */
@@ -41,6 +42,9 @@ public final class HttpPort {
 
     /** A key of the longest kind takes three characters for each byte in a path. */
     private static final int MAX_LINE_BYTES = 4 * Limits.KEY_BYTES;
+
+    /** The scheme and authority of a request target in absolute form, which a server must accept (RFC 9112, 3.2.2). */
+    private static final Pattern SCHEME_AND_AUTHORITY = Pattern.compile("^(?i)https?://[^/?#]*/?");
 
     private static final int MAX_CONNECTIONS = 10_000;
 
@@ -99,8 +103,9 @@ public final class HttpPort {
     }
 
     /**
-     * Starts a server for connections that are {@linkplain HttpHandover handed over} by ports that are open without anybody's
-     * asking; web pages are turned away, see {@link NoWebPages}. Armeria must listen somewhere: who connects there is sent away.
+     * Starts the server for connections that the client port and the default HTTP port {@linkplain HttpHandover hand over}.
+     * Requests from web pages are refused, see {@link NoWebPages}. Armeria cannot run without a listening socket, so it gets a
+     * random loopback port, on which every connection is closed before a byte is read.
      */
     HttpServer startBehind() throws IOException {
         ServerBuilder builder = Server.builder().decorator(NoWebPages::new).childChannelPipelineCustomizer(pipeline -> {
@@ -118,6 +123,12 @@ public final class HttpPort {
                 .bossGroupFactory(name -> accepting)
                 .workerGroup(new PromptLoops("store-http"), true)
                 .childChannelPipelineCustomizer(HttpPort::flushTogether)
+                .childChannelPipelineCustomizer(HttpPort::detectHttp1)
+                .absoluteUriTransformer(
+                        target -> SCHEME_AND_AUTHORITY.matcher(target).replaceFirst("/"))
+                .requestTimeout(RequestTimeouts.IDLE)
+                .http1MaxHeaderSize(GrpcPort.MAX_HEADER_BYTES)
+                .http2MaxHeaderListSize(GrpcPort.MAX_HEADER_BYTES)
                 .blockingTaskExecutor(WRITING_THREADS)
                 .maxRequestLength(LongRequests.MOST_DROPPED_BYTES)
                 .http1MaxInitialLineLength(MAX_LINE_BYTES)
@@ -152,6 +163,10 @@ public final class HttpPort {
                 FlushConsolidationHandler.class,
                 null,
                 new FlushConsolidationHandler(FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true));
+    }
+
+    private static void detectHttp1(ChannelPipeline handlers) {
+        handlers.addAfter(handlers.context(FlushConsolidationHandler.class).name(), null, new Http1Detector());
     }
 
     /** As etcd tells it. */

@@ -42,7 +42,10 @@ final class RequestMemory extends SimpleDecoratingHttpService {
         }
         Body body = new Body();
         var unused = context.log().whenComplete().thenRun(body::release);
-        HttpRequest seen = request.peekData(part -> body.add(part.length()));
+        HttpRequest seen = request.peekData(part -> {
+            body.add(part.length());
+            RequestTimeouts.bodyAdvanced(context);
+        });
         // As a plain publisher: to aggregate one of its own streams, Armeria collects all parts first and shows them
         // afterwards.
         Publisher<HttpObject> parts = reader -> seen.subscribe(reader, context.eventLoop());

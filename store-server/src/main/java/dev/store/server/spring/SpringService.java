@@ -21,6 +21,7 @@ import dev.store.api.v1.ConfigInstance;
 import dev.store.server.http.Calls;
 import dev.store.server.http.HttpErrors;
 import dev.store.server.http.LargeBodies;
+import dev.store.server.http.Utf8Targets;
 import dev.store.server.http.WholeAnswers;
 import io.grpc.Status;
 import java.util.List;
@@ -48,6 +49,9 @@ final class SpringService implements WholeAnswers {
     public HttpResponse serve(ServiceRequestContext context, HttpRequest request) {
         if (request.method() != HttpMethod.GET) {
             return HttpErrors.notAllowed(HttpMethod.GET);
+        }
+        if (!Utf8Targets.isValid(context)) {
+            return HttpErrors.answer(Status.Code.INVALID_ARGUMENT, Utf8Targets.ERROR);
         }
         CompletableFuture<HttpResponse> answer;
         try {

@@ -15,6 +15,7 @@ import dev.store.server.testing.TestCluster;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -35,6 +36,7 @@ class HttpPortTest {
 
     private final HttpClient client = HttpClient.newHttpClient();
     private final EventLoops loops = new EventLoops();
+    private HttpPort routes;
     private HttpBehind server;
     private HandoverPort port;
 
@@ -42,7 +44,7 @@ class HttpPortTest {
     void start() throws IOException {
         ClientSettings settings = new ClientSettings(
                 ANY, ANY, 10, 10, Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofSeconds(5));
-        server = new HttpBehind(new HttpPort(new GrpcPort(settings, loops.group(), 1 << 20, Gate.open()), () -> false)
+        routes = new HttpPort(new GrpcPort(settings, loops.group(), 1 << 20, Gate.open()), () -> false)
                 .add((routes, store) -> routes.add(
                                 "/ping",
                                 (context, request) -> HttpResponse.of(HttpStatus.OK, MediaType.PLAIN_TEXT, "pong"))
@@ -51,7 +53,8 @@ class HttpPortTest {
                                 (context, request) -> HttpResponse.of(request.aggregate()
                                         .thenApply(whole ->
                                                 HttpResponse.of(whole.content().length() + " bytes"))))
-                        .add("/who", (context, request) -> HttpResponse.of(store.from(context) + ";"))));
+                        .add("/who", (context, request) -> HttpResponse.of(store.from(context) + ";")));
+        server = new HttpBehind(routes);
         port = HandoverPort.open(ANY, null, server.handover(), loops.group());
     }
 
@@ -124,6 +127,16 @@ class HttpPortTest {
                 assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                         .containsSubsequence("127.0.0.7;", "127.0.0.7;");
             }
+        }
+    }
+
+    @Test
+    void theSocketThatArmeriaNeedsServesNoRequest() throws IOException {
+        try (HttpServer behind = routes.startBehind();
+                Socket socket = new Socket(InetAddress.getLoopbackAddress(), behind.port())) {
+            assertThat(((InetSocketAddress) behind.listener().localAddress()).getAddress())
+                    .matches(InetAddress::isLoopbackAddress);
+            assertThat(socket.getInputStream().read()).isEqualTo(-1);
         }
     }
 

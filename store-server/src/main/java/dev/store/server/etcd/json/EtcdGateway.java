@@ -14,11 +14,14 @@ import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.Limits;
 import dev.store.api.error.GrpcErrors;
+import dev.store.server.etcd.v3.ElectionGrpc;
+import dev.store.server.etcd.v3.LockGrpc;
 import dev.store.server.etcd.v3.RangeRequest;
 import dev.store.server.etcd.v3.WatchGrpc;
 import dev.store.server.http.Calls;
 import dev.store.server.http.HttpErrors;
 import dev.store.server.http.LargeBodies;
+import dev.store.server.http.RequestTimeouts;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
@@ -28,6 +31,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -37,6 +41,13 @@ import java.util.concurrent.CompletableFuture;
 final class EtcdGateway implements HttpService {
     /** From here on an answer is written as JSON beside the event loops. */
     private static final int LARGE_BYTES = 256 << 10;
+
+    /** The methods that wait for as long as the client stays connected. */
+    private static final Set<String> UNBOUNDED = Set.of(
+            WatchGrpc.getWatchMethod().getFullMethodName(),
+            LockGrpc.getLockMethod().getFullMethodName(),
+            ElectionGrpc.getCampaignMethod().getFullMethodName(),
+            ElectionGrpc.getObserveMethod().getFullMethodName());
 
     private final Calls store;
 
@@ -54,9 +65,11 @@ final class EtcdGateway implements HttpService {
         if (request.method() != HttpMethod.POST) {
             return HttpErrors.notAllowed(HttpMethod.POST);
         }
-        // A watch stays open, and a lock may be waited for.
-        context.clearRequestTimeout();
-        return HttpResponse.of(request.aggregate().thenApply(whole -> call(context, method, whole)));
+        if (UNBOUNDED.contains(method.getFullMethodName())) {
+            RequestTimeouts.cancelWhenInputCloses(context);
+        }
+        return HttpResponse.of(
+                RequestTimeouts.readBodyThenWait(context, request).thenApply(whole -> call(context, method, whole)));
     }
 
     private HttpResponse call(
