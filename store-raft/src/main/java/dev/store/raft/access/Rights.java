@@ -16,6 +16,12 @@ public final class Rights {
     private final String principal;
     private final List<HeldGrant> grants;
     private final boolean all;
+
+    /** Whether this is a copy made by {@link #forOneRequest}. Other instances are shared between threads and never change. */
+    private boolean tracksChecks;
+
+    private boolean checked;
+
     private String note = "";
 
     private Rights(String principal, List<HeldGrant> grants, boolean all) {
@@ -40,13 +46,54 @@ public final class Rights {
         return grants;
     }
 
+    /** A copy for one thread and one request, which remembers whether any permission was demanded of it. */
+    public Rights forOneRequest() {
+        Rights copy = new Rights(principal, grants, all);
+        copy.note = note;
+        copy.tracksChecks = true;
+        return copy;
+    }
+
+    /** Declares that the request deliberately needs no permission, as a login or a question about oneself does. */
+    public void demandNothing() {
+        markChecked();
+    }
+
+    /** Fails with {@code PERMISSION_DENIED} unless a {@code demand} method of this {@link #forOneRequest copy} was called. */
+    public void failUnlessChecked() {
+        if (!checked) {
+            throw new StoreException(
+                    ErrorCode.PERMISSION_DENIED,
+                    "the request names nothing that a permission could be checked for (expected: a request that names its data)",
+                    Map.of("principal", principal.isEmpty() ? AccessTable.ANONYMOUS : principal),
+                    null);
+        }
+    }
+
+    private void markChecked() {
+        if (tracksChecks) {
+            checked = true;
+        }
+    }
+
     /** Whether something is allowed. */
     public boolean allows(Demand demand) {
-        return all || !deciding(demand).isEmpty();
+        if (all) {
+            return true;
+        }
+        // The usual case, without allocation: one grant covers all the names.
+        for (HeldGrant grant : grants) {
+            if (grant.isAbout(demand.anyOf().get(0), demand.kind(), demand.namespace())
+                    && grant.names().contains(demand.names())) {
+                return true;
+            }
+        }
+        return !deciding(demand).isEmpty();
     }
 
     /** Fails with {@code PERMISSION_DENIED} if something is not allowed. */
     public void demand(Demand demand) {
+        markChecked();
         if (!allows(demand)) {
             throw denied(demand.text());
         }
@@ -81,6 +128,7 @@ public final class Rights {
 
     /** Fails unless anything is allowed at all. */
     public void demandAny() {
+        markChecked();
         if (!all && grants.isEmpty()) {
             throw denied("any right");
         }
@@ -88,6 +136,7 @@ public final class Rights {
 
     /** Fails unless something in a namespace may be seen or changed that may end with a lease. */
     public void demandLeasesShown(String namespace) {
+        markChecked();
         if (!allowsSome(AccessAction.ACCESS_ACTION_READ, AccessKind.ACCESS_KIND_KEYS, namespace)
                 && !allowsSome(AccessAction.ACCESS_ACTION_READ, AccessKind.ACCESS_KIND_SERVICES, namespace)
                 && !allowsSome(AccessAction.ACCESS_ACTION_READ, AccessKind.ACCESS_KIND_LOCKS, namespace)) {
@@ -97,6 +146,7 @@ public final class Rights {
 
     /** Fails unless something can be changed in a namespace that may end with a lease. */
     public void demandLeases(String namespace) {
+        markChecked();
         AccessAction write = AccessAction.ACCESS_ACTION_WRITE;
         if (!allowsSome(write, AccessKind.ACCESS_KIND_KEYS, namespace)
                 && !allowsSome(write, AccessKind.ACCESS_KIND_SERVICES, namespace)

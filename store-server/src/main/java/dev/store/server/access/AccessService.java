@@ -122,6 +122,8 @@ final class AccessService implements BindableService {
         return Rule.shows((rights, caller, request) -> {
             if (!Who.isSelf(caller, request.getPrincipal())) {
                 rights.demand(READ);
+            } else {
+                rights.demandNothing();
             }
         });
     }

@@ -49,7 +49,7 @@ public final class ConfigFace implements Face {
                 new Mutations(records),
                 new Judge(view, rules),
                 new Ages(view, core.reads(), System::currentTimeMillis),
-                core.gate()::rights);
+                core.gate());
         ReceiptSurvey survey =
                 new ReceiptSurvey(core.replica(), records, view, subscriptions, core.members()::channel, SURVEY);
         SubscriberParts subscribers =

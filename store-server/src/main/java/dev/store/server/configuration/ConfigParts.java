@@ -1,16 +1,14 @@
 package dev.store.server.configuration;
 
-import dev.store.raft.Caller;
-import dev.store.raft.access.Rights;
+import dev.store.server.edge.Gate;
 import dev.store.server.edge.Headers;
 import dev.store.server.edge.ReadPool;
 import dev.store.server.records.Records;
-import java.util.function.Function;
 
 /**
  * What the calls of the configuration service share.
  *
- * @param rights what a caller may do now
+ * @param gate checks the permission for entries that placeholders refer to
  */
 record ConfigParts(
         ConfigView view,
@@ -20,4 +18,4 @@ record ConfigParts(
         Mutations mutations,
         Judge judge,
         Ages ages,
-        Function<Caller, Rights> rights) {}
+        Gate gate) {}

@@ -9,6 +9,7 @@ import dev.store.api.v1.ConfigDiffResponse;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGetRequest;
 import dev.store.api.v1.ConfigGetResponse;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigHistoryRequest;
 import dev.store.api.v1.ConfigHistoryResponse;
 import dev.store.api.v1.ConfigListRequest;
@@ -17,7 +18,6 @@ import dev.store.api.v1.ConfigSearchRequest;
 import dev.store.api.v1.ConfigSearchResponse;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
-import dev.store.raft.access.Rights;
 import dev.store.raft.keyspace.Requests;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.edge.BulkReads;
@@ -92,7 +92,7 @@ final class ConfigReads {
                 throw Stored.notFound(name);
             }
             if (request.getResolve()) {
-                entry = resolved(stored, name, entry, reader, parts.rights().apply(caller));
+                entry = resolved(stored, name, entry, reader, caller);
             }
             if (request.getWithJson()) {
                 entry = json.with(entry);
@@ -115,11 +115,10 @@ final class ConfigReads {
     }
 
     /** Whoever wrote a placeholder may see more than who reads it. */
-    private static ConfigEntry resolved(
-            Stored stored, EntryName name, ConfigEntry entry, Instance reader, Rights rights) {
+    private ConfigEntry resolved(Stored stored, EntryName name, ConfigEntry entry, Instance reader, Caller caller) {
         Placeholders placeholders = new Placeholders(name.namespace(), other -> {
             // Before it is looked for, as nobody else may know either whether it exists.
-            rights.demand(ConfigRules.toRead(other));
+            parts.gate().require(caller, ConfigGrpc.getGetMethod().getFullMethodName(), ConfigRules.toRead(other));
             ConfigRecord record = stored.find(other).orElse(null);
             return record == null ? null : meant(stored, other, record, reader);
         });

@@ -31,6 +31,8 @@ final class ConfigRules {
                         rights.demand(Demand.read(KIND, caller.namespace(), entry));
                     }
                 }
+                // The service rejects an empty list as invalid.
+                rights.demandAny();
             },
             ConfigPublishRequest::getDryRun,
             false);
@@ -40,6 +42,11 @@ final class ConfigRules {
             .toList());
 
     static final Rule<ConfigSubscribeRequest> SUBSCRIBE = Rule.shows((rights, caller, request) -> {
+        if (!request.hasStart()) {
+            // An acknowledgement is accepted only for an entry that the subscription covers.
+            rights.demandAny();
+            return;
+        }
         ConfigSubscription start = request.getStart();
         String namespace = caller.in(start.getNamespace()).namespace();
         for (NameSpan names : names(start)) {
@@ -92,7 +99,11 @@ final class ConfigRules {
         return NameSpan.of(key.getGroup() + "/" + key.getName());
     }
 
+    /** The names that a subscription covers: the whole namespace if it lists no entry and no group. */
     private static List<NameSpan> names(ConfigSubscription start) {
+        if (start.getEntriesCount() == 0 && start.getGroupsCount() == 0) {
+            return List.of(NameSpan.ALL);
+        }
         return Stream.concat(
                         start.getEntriesList().stream().map(ConfigRules::entry),
                         start.getGroupsList().stream().map(group -> group(group, "")))

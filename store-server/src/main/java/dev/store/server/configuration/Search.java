@@ -65,6 +65,10 @@ final class Search {
 
     ConfigSearchResponse run(Stored stored, String namespace) {
         EntryName after = request.hasAfter() ? ConfigRequests.entry(namespace, request.getAfter()) : null;
+        if (after != null && !request.getGroup().isEmpty() && !after.group().equals(request.getGroup())) {
+            // Permissions were checked for the searched group only.
+            throw ConfigRequests.invalid("after", after.toString(), "an entry of group " + request.getGroup());
+        }
         Progress progress = new Progress(stored);
         boolean room = after == null || request.getAfterLine() == 0 || progress.goOn(after);
         if (room) {

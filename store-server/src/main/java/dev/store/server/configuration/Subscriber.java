@@ -65,8 +65,19 @@ final class Subscriber {
             groups.add(new EntryName(namespace, "", ""));
         }
         for (ConfigKnown version : subscription.getKnownList()) {
-            known.put(EntryName.of(namespace, version.getKey()), version.getVersion());
+            EntryName name = EntryName.of(namespace, version.getKey());
+            // Permissions were checked for the subscribed names only. A reaction to any other would reveal whether it
+            // exists.
+            if (covers(name)) {
+                known.put(name, version.getVersion());
+            }
         }
+    }
+
+    private boolean covers(EntryName name) {
+        return entries.contains(name)
+                || groups.contains(name.wholeGroup())
+                || groups.contains(new EntryName(namespace, "", ""));
     }
 
     Instance instance() {

@@ -46,7 +46,7 @@ public final class DiscoveryFace implements Face {
                 new Heartbeats(core.replica(), registry, core.headers()),
                 core.headers(),
                 new CheckRules(core.settings().checks()),
-                core.gate()::rights);
+                core.gate());
         ports.grpc()
                 .add(service.bound(watches, new ServiceWatches.Sources(view, core.records(), core.records()::reached)));
     }

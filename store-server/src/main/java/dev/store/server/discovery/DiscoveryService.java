@@ -31,10 +31,11 @@ import dev.store.api.v1.UpdateInstanceResponse;
 import dev.store.raft.Caller;
 import dev.store.raft.access.Demand;
 import dev.store.raft.access.NameSpan;
-import dev.store.raft.access.Rights;
 import dev.store.raft.keyspace.Requests;
 import dev.store.raft.v1.CommandResult;
+import dev.store.server.edge.Gate;
 import dev.store.server.edge.Headers;
+import dev.store.server.edge.ReadFilter;
 import dev.store.server.edge.Rule;
 import dev.store.server.edge.ServiceMethods;
 import io.grpc.ServerServiceDefinition;
@@ -42,7 +43,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /** The calls of {@code store.v1.Discovery}, less those whose answers are encoded before. */
 final class DiscoveryService {
@@ -63,19 +63,14 @@ final class DiscoveryService {
     private final Heartbeats heartbeats;
     private final Headers headers;
     private final RegistrationRules rules;
-    private final Function<Caller, Rights> rights;
+    private final Gate gate;
 
-    DiscoveryService(
-            Registry registry,
-            Heartbeats heartbeats,
-            Headers headers,
-            RegistrationRules rules,
-            Function<Caller, Rights> rights) {
+    DiscoveryService(Registry registry, Heartbeats heartbeats, Headers headers, RegistrationRules rules, Gate gate) {
         this.registry = registry;
         this.heartbeats = heartbeats;
         this.headers = headers;
         this.rules = rules;
-        this.rights = rights;
+        this.gate = gate;
     }
 
     /** The service for a port; the answers of some methods are encoded before. */
@@ -154,7 +149,9 @@ final class DiscoveryService {
         }
         Demand toSee =
                 Demand.read(AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameSpan.of(instance.getService()));
-        return rights.apply(caller).allows(toSee) ? before.instance().getAddress() : "";
+        ReadFilter filter =
+                gate.filter(caller, DiscoveryGrpc.getRegisterMethod().getFullMethodName());
+        return filter.allows(toSee) ? before.instance().getAddress() : "";
     }
 
     private CompletableFuture<DeregisterResponse> deregister(Caller caller, DeregisterRequest request) {

@@ -21,7 +21,7 @@ final class CallerStanding {
 
     private record Seen(AccessTable table, List<HeldGrant> grants) {
         static Seen of(AccessTable table, Caller caller) {
-            return new Seen(table, table.inForce(caller.principal()).grants());
+            return new Seen(table, Gate.granted(table, caller).grants());
         }
 
         /** Whether all that was allowed then is allowed still. */
@@ -37,9 +37,9 @@ final class CallerStanding {
         this.seen = Seen.of(gate.table(), proven.caller());
     }
 
-    /** Fails if rights are enforced and what the caller proved itself with is no longer valid. */
+    /** Fails if the credential of the caller is no longer valid. */
     void demandProof() {
-        if (gate.isEnforced() && !gate.isValid(proven)) {
+        if (!gate.isValid(proven)) {
             throw new StoreException(
                     ErrorCode.UNAUTHENTICATED,
                     "the token was revoked or has expired (expected: a valid one; log in again)");
@@ -51,11 +51,7 @@ final class CallerStanding {
      *
      * @param request holds its only request against its rights; null if there are many, some of which may still be allowed
      */
-    void demandAgain(@Nullable Runnable request) {
-        AccessTable table = gate.table();
-        if (table.mode() != AccessMode.ACCESS_MODE_ENFORCE) {
-            return;
-        }
+    void demandAgain(AccessTable table, @Nullable Runnable request) {
         demandProof();
         Seen before = seen;
         if (table == before.table) {
@@ -64,7 +60,7 @@ final class CallerStanding {
         Seen now = Seen.of(table, proven.caller());
         if (request != null) {
             request.run();
-        } else if (!before.isWithin(now)) {
+        } else if (table.mode() == AccessMode.ACCESS_MODE_ENFORCE && !before.isWithin(now)) {
             throw new StoreException(
                     ErrorCode.NOT_READY, "the rights of the caller have changed (expected: the stream opened again)");
         }

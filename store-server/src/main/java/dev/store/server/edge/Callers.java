@@ -2,7 +2,10 @@ package dev.store.server.edge;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.OperationId;
 import dev.store.raft.Caller;
 import io.grpc.Attributes;
@@ -40,10 +43,15 @@ record Callers(
         return new Callers(via, request.findFieldByName("namespace"), request.findFieldByName("operation"));
     }
 
-    /** The gate that a call must pass. */
+    /** The authorizer of a call. A transport that has none serves nobody. */
     static Gate gate(ServerCall<?, ?> call) {
         Gate gate = call.getAttributes().get(GATE);
-        return gate == null ? Gate.open() : gate;
+        if (gate == null) {
+            throw new StoreException(
+                    ErrorCode.PERMISSION_DENIED,
+                    "this listener has no authorizer and serves no requests (expected: a call to the client port)");
+        }
+        return gate;
     }
 
     /**
@@ -55,11 +63,13 @@ record Callers(
 
     /** Who makes a call, before any request; fails if it proves itself with what is not valid. */
     Proven of(Gate gate, ServerCall<?, ?> call, Metadata headers) {
-        Identity identity = gate.identify(headers, certificate(call, headers));
         Caller caller = unknown(call, headers);
-        return new Proven(
-                identity.principal().isEmpty() ? caller : caller.as(identity.principal(), identity.credential()),
-                identity.expiresAtMs());
+        Identity identity = gate.identify(
+                headers,
+                certificate(call, headers),
+                caller,
+                call.getMethodDescriptor().getFullMethodName());
+        return new Proven(identity.of(caller), identity.expiresAtMs());
     }
 
     /** Whom the caller's certificate vouches for; null without one. */
@@ -96,6 +106,27 @@ record Callers(
         return operation == null || !request.hasField(operation)
                 ? caller
                 : caller.with((OperationId) request.getField(operation));
+    }
+
+    /**
+     * The namespace that a request names, not yet validated; null if it names none. A request of a stream names it one level down,
+     * in the message that starts a watch or a subscription.
+     */
+    @Nullable
+    String namespaceOf(Message request) {
+        if (namespace != null) {
+            return (String) request.getField(namespace);
+        }
+        for (OneofDescriptor choice : request.getDescriptorForType().getOneofs()) {
+            FieldDescriptor chosen = request.getOneofFieldDescriptor(choice);
+            if (chosen != null && request.getField(chosen) instanceof Message inner) {
+                FieldDescriptor nested = inner.getDescriptorForType().findFieldByName("namespace");
+                if (nested != null) {
+                    return (String) inner.getField(nested);
+                }
+            }
+        }
+        return null;
     }
 
     /** The IP address of a connection's far end; empty if it has none. */

@@ -22,10 +22,22 @@ public final class ForeignServices {
 
     private static <A> ServerMethodDefinition<Message, A> gated(
             ServerMethodDefinition<Message, A> method, String via, Rule<Message> rule) {
-        Callers callers = Callers.of(method.getMethodDescriptor(), via);
-        return method.withServerCallHandler((call, headers) -> GatedCall.start(
-                Callers.gate(call), rule, callers, call, headers, (caller, answers) -> method.getServerCallHandler()
-                        .startCall(answers, headers)));
+        GatedMethod<Message> gated = new GatedMethod<>(
+                rule, Callers.of(method.getMethodDescriptor(), via), ResponseCheck.of(method.getMethodDescriptor()));
+        return method.withServerCallHandler(new AuthorizedHandler<>((call, headers) -> GatedCall.start(
+                Callers.gate(call), gated, call, headers, (caller, answers) -> method.getServerCallHandler()
+                        .startCall(answers, headers))));
+    }
+
+    /** Declares a service public: it holds no stored data, and credentials sent to it are ignored. */
+    public static ServerServiceDefinition open(ServerServiceDefinition service) {
+        ServerServiceDefinition.Builder open = ServerServiceDefinition.builder(service.getServiceDescriptor());
+        service.getMethods().forEach(method -> open.addMethod(open(method)));
+        return open.build();
+    }
+
+    private static <Q, A> ServerMethodDefinition<Q, A> open(ServerMethodDefinition<Q, A> method) {
+        return method.withServerCallHandler(new AuthorizedHandler<>(method.getServerCallHandler()));
     }
 
     /** All services here take protobuf messages. */

@@ -13,19 +13,22 @@ import dev.store.raft.access.Credential;
 import dev.store.raft.access.Demand;
 import dev.store.raft.access.Rights;
 import io.grpc.Metadata;
+import io.grpc.ServerTransportFilter;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all calls of clients pass, whichever interface they come through: it finds out who calls, and whether they may. Changes are
- * decided again when they are applied.
+ * Authenticates and authorizes every client request, on every interface. Writes are checked again at apply. The modes {@code observe}
+ * and {@code enforce} run the same checks and differ only in {@link #deny}.
  */
 public final class Gate {
     /** A member that lags may not know yet of a user or a right that another one has told of already. */
@@ -107,6 +110,11 @@ public final class Gate {
         return new Gate(() -> nobody, () -> CompletableFuture.completedFuture(null), System::currentTimeMillis);
     }
 
+    /** Makes this the authorizer of all calls of a gRPC server. A server without this filter denies every call. */
+    public ServerTransportFilter transportFilter() {
+        return new Callers.Addresses(this);
+    }
+
     /** Has tokens of others known. */
     public void add(Verifier verifier) {
         verifiers.add(verifier);
@@ -134,9 +142,74 @@ public final class Gate {
         return access.get();
     }
 
-    /** What a caller may do now. */
+    /**
+     * The permissions that are enforced on a caller: all, unless the mode is {@code enforce}. Nothing is reported, so use this only
+     * to repeat a check that the method's {@link Rule} has made. Otherwise use {@link #filter} or {@link #require}.
+     */
     public Rights rights(Caller caller) {
-        return table().inForce(caller.principal());
+        AccessTable table = table();
+        return table.mode() == AccessMode.ACCESS_MODE_ENFORCE ? granted(table, caller) : Rights.ALL;
+    }
+
+    /** The permissions that a caller's roles grant, whatever the mode. */
+    static Rights granted(AccessTable table, Caller caller) {
+        return table.rights(caller);
+    }
+
+    /**
+     * Checks a permission for data that the request does not name, and fails the call without it. In {@code observe} mode the
+     * denial is only reported.
+     */
+    public void require(Caller caller, String method, Demand demand) {
+        AccessTable table = table();
+        StoreException denial = denial(table, caller, demand);
+        if (denial != null) {
+            deny(table, caller, method, denial);
+        }
+    }
+
+    /**
+     * A filter for one call or stream that leaves out the data which the caller may not read, instead of failing.
+     *
+     * @param method names the call in the audit log
+     */
+    public ReadFilter filter(Caller caller, String method) {
+        return new ReadFilter(this, caller, method);
+    }
+
+    /** Why a caller lacks a permission; null if the caller has it, or if access control is off. */
+    static @Nullable StoreException denial(AccessTable table, Caller caller, Demand demand) {
+        if (table.mode() == AccessMode.ACCESS_MODE_OFF) {
+            return null;
+        }
+        try {
+            granted(table, caller).demand(demand);
+            return null;
+        } catch (StoreException e) {
+            return e;
+        }
+    }
+
+    /**
+     * The last step of every failed check. In {@code enforce} mode it throws the denial, which is reported when it ends the call.
+     * In {@code observe} mode it reports the denial and returns.
+     */
+    void deny(AccessTable table, Caller caller, String method, StoreException denial) {
+        if (table.mode() == AccessMode.ACCESS_MODE_ENFORCE) {
+            throw denial;
+        }
+        if (table.mode() == AccessMode.ACCESS_MODE_OBSERVE) {
+            reportDenial(caller, method, denial, false);
+        }
+    }
+
+    /**
+     * Counts and audits a denial. A denial that ends a gRPC call is reported automatically.
+     *
+     * @param enforced false if the request was served because the mode is {@code observe}
+     */
+    public void reportDenial(Caller caller, String method, StoreException reason, boolean enforced) {
+        observers.forEach(observer -> observer.refused(caller, method, reason, enforced));
     }
 
     /** Completes when this member knows of all users and rights that anybody was told of before. */
@@ -148,9 +221,10 @@ public final class Gate {
      * Who makes a call.
      *
      * @param certificate name that a certificate vouches for; null without one
-     * @throws StoreException {@code UNAUTHENTICATED} if rights are enforced and the proof is not valid
+     * @param from the caller before authentication, for reporting an invalid credential in {@code observe} mode
+     * @throws StoreException {@code UNAUTHENTICATED} if access control is enforced and the credential is not valid
      */
-    Identity identify(Metadata headers, @Nullable String certificate) {
+    Identity identify(Metadata headers, @Nullable String certificate, Caller from, String method) {
         String token = token(headers);
         if (token == null && certificate == null) {
             return Identity.ANONYMOUS;
@@ -158,9 +232,7 @@ public final class Gate {
         try {
             return token == null ? user(String.valueOf(certificate)) : holder(token);
         } catch (StoreException e) {
-            if (isEnforced()) {
-                throw e;
-            }
+            deny(table(), from, method, e);
             return Identity.ANONYMOUS;
         }
     }
@@ -168,10 +240,6 @@ public final class Gate {
     /** Whether nobody is held against any right. */
     boolean isOpen() {
         return table().mode() == AccessMode.ACCESS_MODE_OFF;
-    }
-
-    boolean isEnforced() {
-        return table().mode() == AccessMode.ACCESS_MODE_ENFORCE;
     }
 
     /** Whether what somebody proved itself with is still good. */
@@ -184,20 +252,11 @@ public final class Gate {
                 || table().credentials().isValid(caller.credential(), caller.principal(), clockMs.getAsLong());
     }
 
-    /** Holds a request against the rights of its caller; fails if they are enforced and do not suffice. */
-    <Q> void demand(Rule<Q> rule, Caller caller, String method, Q request) {
-        AccessTable table = table();
-        if (table.mode() == AccessMode.ACCESS_MODE_OFF) {
-            return;
-        }
-        try {
-            rule.check().check(table.rights(caller.principal()), caller, request);
-        } catch (StoreException e) {
-            if (e.code() != ErrorCode.PERMISSION_DENIED || table.mode() == AccessMode.ACCESS_MODE_ENFORCE) {
-                throw e;
-            }
-            observers.forEach(observer -> observer.refused(caller, method, e, false));
-        }
+    /** Fails, in any mode, if the caller lacks a permission that the rule demands, or if the rule demands none. */
+    static <Q> void check(Rule<Q> rule, Rights granted, Caller caller, Q request) {
+        Rights rights = granted.forOneRequest();
+        rule.check().check(rights, caller, request);
+        rights.failUnlessChecked();
     }
 
     /**
@@ -210,10 +269,12 @@ public final class Gate {
      */
     public CompletableFuture<Caller> admit(
             Metadata headers, @Nullable String certificate, Caller from, String what, Demand demand) {
+        AtomicReference<Caller> known = new AtomicReference<>(from);
         Supplier<Caller> admitted = () -> {
-            Identity identity = identify(headers, certificate);
-            Caller caller = from.as(identity.principal(), identity.credential());
-            demand(Rule.shows((rights, by, asked) -> rights.demand(demand)), caller, what, what);
+            Identity identity = identify(headers, certificate, from, what);
+            Caller caller = identity.of(from);
+            known.set(caller);
+            require(caller, what, demand);
             return caller;
         };
         try {
@@ -223,16 +284,11 @@ public final class Gate {
                 try {
                     return admitted.get();
                 } catch (StoreException refusal) {
-                    refused(from, what, refusal);
+                    reportDenial(Objects.requireNonNull(known.get()), what, refusal, true);
                     throw refusal;
                 }
             });
         }
-    }
-
-    /** Tells of a call that is refused. */
-    void refused(Caller caller, String method, StoreException reason) {
-        observers.forEach(observer -> observer.refused(caller, method, reason, true));
     }
 
     private static @Nullable String token(Metadata headers) {

@@ -4,7 +4,11 @@ import com.google.protobuf.Message;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessMode;
 import dev.store.raft.Caller;
+import dev.store.raft.access.AccessTable;
+import dev.store.raft.access.Rights;
+import dev.store.raft.keyspace.ScopedKey;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCall;
 import io.grpc.Metadata;
@@ -19,8 +23,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that passes the {@link Gate}: with its caller when it begins, with each request, and, if it shows what is stored, with each
- * answer. Before anybody is refused this member catches up with the others, for which the call waits.
+ * A gRPC call under authorization. The {@link Gate} checks the caller when the call starts, each request against the {@link Rule},
+ * and each response with the {@link ResponseCheck}. Before it denies a request, this member catches up with the leader, in case
+ * the permission was granted a moment ago; the call waits meanwhile.
  */
 final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
     private static final Metadata NONE = new Metadata();
@@ -28,6 +33,7 @@ final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
     private final Gate gate;
     private final Rule<? super Q> rule;
     private final Callers callers;
+    private final ResponseCheck responses;
     private final Answers answers;
 
     /** Say where the call comes from; not needed any more when that is known of its caller. */
@@ -48,8 +54,17 @@ final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
     /** The only request of a call that has one; what it shows is judged by it again and again. */
     private volatile @Nullable Q only;
 
-    /** Whether answers show what is stored. */
-    private volatile boolean shows;
+    /** Whether responses show stored data. Assumed until a request says otherwise. */
+    private volatile boolean shows = true;
+
+    /** The namespace that the latest request named, not validated. */
+    private volatile String namespace = ScopedKey.DEFAULT_NAMESPACE;
+
+    /** The permissions with which the latest request was admitted; null if access control was off. */
+    private volatile @Nullable Rights admittedWith;
+
+    /** Whether {@code observe} mode has reported a denial of this call. Its responses are then not reported as well. */
+    private volatile boolean reported;
 
     private record Asking(Caller caller, CallerStanding standing) {}
 
@@ -59,10 +74,11 @@ final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
         T passed(boolean last);
     }
 
-    private GatedCall(Gate gate, Rule<? super Q> rule, Callers callers, ServerCall<Q, A> call, Metadata headers) {
+    private GatedCall(Gate gate, GatedMethod<Q> method, ServerCall<Q, A> call, Metadata headers) {
         this.gate = gate;
-        this.rule = rule;
-        this.callers = callers;
+        this.rule = method.rule();
+        this.callers = method.callers();
+        this.responses = method.responses();
         this.headers = headers;
         this.answers = new Answers(call);
     }
@@ -74,19 +90,35 @@ final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
      */
     static <Q extends Message, A> ServerCall.Listener<Q> start(
             Gate gate,
-            Rule<? super Q> rule,
-            Callers callers,
+            GatedMethod<Q> method,
             ServerCall<Q, A> call,
             Metadata headers,
             BiFunction<Caller, ServerCall<Q, A>, ServerCall.Listener<Q>> serve) {
-        GatedCall<Q, A> gated = new GatedCall<>(gate, rule, callers, call, headers);
-        gated.judge(
-                last -> rule.proves() ? callers.unproven(call, headers) : callers.of(gate, call, headers), found -> {
-                    gated.asking = new Asking(found.caller(), new CallerStanding(gate, found));
-                    gated.headers = NONE;
-                    gated.served = serve.apply(found.caller(), gated.answers);
-                });
+        GatedCall<Q, A> gated = new GatedCall<>(gate, method, call, headers);
+        gated.judge(last -> gated.authenticated(call), caller -> {
+            gated.headers = NONE;
+            gated.served = serve.apply(caller, gated.answers);
+        });
         return gated;
+    }
+
+    /** The caller. A stream of requests can stay open without sending one, so opening it already needs some permission. */
+    private Caller authenticated(ServerCall<Q, A> call) {
+        Callers.Proven found = rule.proves() ? callers.unproven(call, headers) : callers.of(gate, call, headers);
+        asking = new Asking(found.caller(), new CallerStanding(gate, found));
+        AccessTable table = gate.table();
+        if (table.mode() != AccessMode.ACCESS_MODE_OFF && !hasOneRequest() && !rule.isPublic()) {
+            try {
+                Gate.granted(table, found.caller()).demandAny();
+            } catch (StoreException e) {
+                deny(table, e);
+            }
+        }
+        return found.caller();
+    }
+
+    private boolean hasOneRequest() {
+        return answers.getMethodDescriptor().getType().clientSendsOneMessage();
     }
 
     /**
@@ -182,27 +214,59 @@ final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
 
     /** The request, if its caller may make it. */
     private Q admitted(Q request, boolean last) {
+        String named = callers.namespaceOf(request);
+        if (named != null) {
+            namespace = named.isEmpty() ? ScopedKey.DEFAULT_NAMESPACE : named;
+        }
         Asking by = asking;
-        if (by != null && !gate.isOpen() && !answers.isOver()) {
+        AccessTable table = gate.table();
+        if (by == null || table.mode() == AccessMode.ACCESS_MODE_OFF || answers.isOver()) {
+            return request;
+        }
+        Rights rights = Gate.granted(table, by.caller);
+        admittedWith = rights;
+        try {
             by.standing.demandProof();
-            try {
-                demand(by.caller, request);
-            } catch (StoreException e) {
-                if (!last || !rule.apart() || !isRefusal(e)) {
-                    throw e;
-                }
+            demand(rights, by.caller, request);
+        } catch (StoreException e) {
+            boolean enforced = table.mode() == AccessMode.ACCESS_MODE_ENFORCE;
+            if (enforced && last && rule.apart() && e.code() == ErrorCode.PERMISSION_DENIED) {
+                // The service rejects this request inside the stream, which stays open.
+                gate.reportDenial(caller(), method(), e, true);
+            } else {
+                deny(table, e);
             }
         }
         return request;
     }
 
-    private void demand(Caller caller, Q request) {
-        gate.demand(rule, callers.of(caller, request), method(), request);
+    private void demand(Rights rights, Caller caller, Q request) {
+        Gate.check(rule, rights, callers.of(caller, request), request);
+    }
+
+    /** Throws the failure, unless it is a denial in {@code observe} mode. */
+    private void deny(AccessTable table, StoreException failure) {
+        if (!isRefusal(failure)) {
+            throw failure;
+        }
+        gate.deny(table, caller(), method(), failure);
+        reported = true;
+    }
+
+    /** The caller as a denial reports it. */
+    private Caller caller() {
+        Asking by = asking;
+        Caller caller = by == null ? callers.unknown(answers, headers) : by.caller;
+        try {
+            return caller.in(namespace);
+        } catch (StoreException invalidNamespace) {
+            return caller;
+        }
     }
 
     private void pass(Q request) {
         shows = rule.shows().test(request);
-        if (answers.getMethodDescriptor().getType().clientSendsOneMessage()) {
+        if (hasOneRequest()) {
             only = request;
         }
         tell(listener -> listener.onMessage(request));
@@ -239,12 +303,28 @@ final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
         return answers.getMethodDescriptor().getFullMethodName();
     }
 
-    /** Fails if the caller may not be shown any more what it asked for. */
-    private void judgeAgain() {
+    /** Fails if the caller may not receive a response. Permissions are read after its data, so they are at least as new. */
+    private void checkResponse(A response) {
         Asking by = asking;
-        if (by != null) {
-            Q request = only;
-            by.standing.demandAgain(request == null ? null : () -> demand(by.caller, request));
+        AccessTable table = gate.table();
+        if (by == null
+                || table.mode() == AccessMode.ACCESS_MODE_OFF
+                || (reported && table.mode() == AccessMode.ACCESS_MODE_OBSERVE)) {
+            return;
+        }
+        // A write that has been applied is acknowledged even if its permission was revoked meanwhile.
+        Rights rights = shows ? Gate.granted(table, by.caller) : admittedWith;
+        if (rights == null) {
+            return;
+        }
+        try {
+            if (shows) {
+                Q request = only;
+                by.standing.demandAgain(table, request == null ? null : () -> demand(rights, by.caller, request));
+            }
+            responses.check(response, rights, namespace);
+        } catch (StoreException e) {
+            deny(table, e);
         }
     }
 
@@ -268,10 +348,9 @@ final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
 
         @Override
         public void sendMessage(A message) {
-            if (shows && !isOver()) {
+            if (!isOver()) {
                 try {
-                    // Rights are read after what the answer shows, and so are no older than that.
-                    judgeAgain();
+                    checkResponse(message);
                 } catch (StoreException e) {
                     end(GrpcErrors.toGrpc(e));
                     return;
@@ -324,11 +403,7 @@ final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
         /** Whoever refuses, be it the apply thread: observers are told here. */
         private void observe(Status status, Metadata trailers) {
             if (status.getCode() == Status.Code.PERMISSION_DENIED || status.getCode() == Status.Code.UNAUTHENTICATED) {
-                Asking by = asking;
-                gate.refused(
-                        by == null ? callers.unknown(delegate(), headers) : by.caller,
-                        method(),
-                        GrpcErrors.fromStatus(status, trailers, null));
+                gate.reportDenial(caller(), method(), GrpcErrors.fromStatus(status, trailers, null), true);
             }
         }
     }

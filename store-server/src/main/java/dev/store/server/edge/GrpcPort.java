@@ -94,7 +94,7 @@ public final class GrpcPort {
                 .permitKeepAliveTime(permittedMillis(settings.minKeepaliveInterval()), TimeUnit.MILLISECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .addTransportFilter(connections)
-                .addTransportFilter(new Callers.Addresses(gate));
+                .addTransportFilter(gate.transportFilter());
     }
 
     /** Has calls of the public services that are added from now on pass a check first. */
@@ -142,8 +142,9 @@ public final class GrpcPort {
         return add(service.bindService());
     }
 
-    /** Adds a public service that has interceptors of its own. */
+    /** Adds a public service. Fails if one of its methods has no {@link Rule}. */
     public GrpcPort add(ServerServiceDefinition service) {
+        AuthorizedHandler.requireForAll(service);
         services.add(service.getServiceDescriptor().getName());
         return addPublic(ServerInterceptors.intercept(service, checks));
     }
@@ -154,6 +155,7 @@ public final class GrpcPort {
      * @param translator sees each call first, so that it can tell of all failures in the terms of that protocol
      */
     public GrpcPort add(ServerServiceDefinition service, ServerInterceptor translator) {
+        AuthorizedHandler.requireForAll(service);
         services.add(service.getServiceDescriptor().getName());
         return addPublic(ServerInterceptors.intercept(ServerInterceptors.intercept(service, checks), translator));
     }
@@ -199,7 +201,7 @@ public final class GrpcPort {
     public Server startWithin(String name) throws IOException {
         return InProcessServerBuilder.forName(name)
                 .directExecutor()
-                .addTransportFilter(new Callers.Addresses(gate))
+                .addTransportFilter(gate.transportFilter())
                 .addServices(guarded)
                 .build()
                 .start();

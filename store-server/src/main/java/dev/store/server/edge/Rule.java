@@ -11,7 +11,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Which rights the requests of a method need. Each method has one, whichever interface it belongs to.
+ * The permissions that the requests of a method need. Every method of every interface has a rule. A request for which the rule
+ * demands nothing is denied, so a public method must say that it is public: {@link #open}, {@link #login} or {@link
+ * Rights#demandNothing}.
  *
  * @param check fails with {@code PERMISSION_DENIED} if a request needs more rights than there are
  * @param shows whether the answer to a request shows what is stored, and changes nothing: it is held back if the caller has lost
@@ -22,6 +24,8 @@ import java.util.function.Predicate;
  * @param <Q> requests
  */
 public record Rule<Q>(Check<? super Q> check, Predicate<? super Q> shows, boolean apart, Noted noted, boolean proves) {
+    private static final Check<Object> PUBLIC = (rights, caller, request) -> rights.demandNothing();
+
     /** What is written down of requests that were served. */
     public enum Noted {
         /** Nothing: they change nothing that others see. */
@@ -47,14 +51,19 @@ public record Rule<Q>(Check<? super Q> check, Predicate<? super Q> shows, boolea
         void check(Rights rights, Caller caller, Q request);
     }
 
-    /** For what everybody may ask. */
+    /** Whether the method deliberately needs no permission. */
+    boolean isPublic() {
+        return check.equals(PUBLIC);
+    }
+
+    /** For a public method. */
     public static <Q> Rule<Q> open() {
-        return new Rule<>((rights, caller, request) -> {}, request -> false, false, Noted.NEVER);
+        return new Rule<>(PUBLIC, request -> false, false, Noted.NEVER);
     }
 
     /** For logging in. */
     public static <Q> Rule<Q> login() {
-        return new Rule<>((rights, caller, request) -> {}, request -> false, false, Noted.NEVER, true);
+        return new Rule<>(PUBLIC, request -> false, false, Noted.NEVER, true);
     }
 
     /** For what everybody may ask who has any right at all. */
@@ -103,16 +112,22 @@ public record Rule<Q>(Check<? super Q> check, Predicate<? super Q> shows, boolea
         return writeEach(kind, request -> List.of(names.apply(request)));
     }
 
-    /** For what changes several names. */
+    /** For a write of several names. Any known caller may send an empty list, which the service then rejects as invalid. */
     public static <Q> Rule<Q> writeEach(AccessKind kind, Function<? super Q, List<NameSpan>> names) {
-        return changes((rights, caller, request) ->
-                names.apply(request).forEach(name -> rights.demand(Demand.write(kind, caller.namespace(), name))));
+        return changes((rights, caller, request) -> {
+            List<NameSpan> written = names.apply(request);
+            if (written.isEmpty()) {
+                rights.demandAny();
+            }
+            written.forEach(name -> rights.demand(Demand.write(kind, caller.namespace(), name)));
+        });
     }
 
     /** For what says how names are kept. */
     public static <Q> Rule<Q> manage(AccessKind kind, Function<? super Q, NameSpan> names) {
-        return changes((rights, caller, request) ->
+        Rule<Q> rule = changes((rights, caller, request) ->
                 rights.demand(Demand.manage(kind, caller.namespace(), names.apply(request))));
+        return rule.act();
     }
 
     /** The same where answers show what is stored, whatever the right is called. */

@@ -121,7 +121,8 @@ public final class ServiceMethods {
             Callers callers,
             Function<Caller, ServerCallHandler<Q, A>> handler) {
         boolean once = method.getType() == MethodDescriptor.MethodType.UNARY;
-        methods.add(ServerMethodDefinition.create(method, (call, headers) -> {
+        GatedMethod<Q> gated = new GatedMethod<>(rule, callers, ResponseCheck.of(asGenerated(method)));
+        methods.add(ServerMethodDefinition.create(method, new AuthorizedHandler<>((call, headers) -> {
             Gate gate = Callers.gate(call);
             // Streams live on when rights are turned on; most others do not, and pay nothing where there are none.
             BiFunction<Caller, ServerCall<Q, A>, ServerCall.Listener<Q>> serve =
@@ -129,9 +130,18 @@ public final class ServiceMethods {
                             .startCall(served, headers);
             return once && gate.isOpen()
                     ? serve.apply(callers.of(gate, call, headers).caller(), call)
-                    : GatedCall.start(gate, rule, callers, call, headers, serve);
-        }));
+                    : GatedCall.start(gate, gated, call, headers, serve);
+        })));
         return this;
+    }
+
+    /** The method with its generated marshallers, which know the message types. */
+    private MethodDescriptor<?, ?> asGenerated(MethodDescriptor<?, ?> method) {
+        return generated.getMethods().stream()
+                .filter(candidate -> candidate.getFullMethodName().equals(method.getFullMethodName()))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        method.getFullMethodName() + " is not a method of " + generated.getName()));
     }
 
     private static <A> ServerCallStreamObserver<A> of(StreamObserver<A> answers) {

@@ -33,13 +33,19 @@ final class EtcdRules {
             (rights, caller, request) -> RequestRights.demand(rights, caller.namespace(), TxnForm.delete(request)));
 
     static final Rule<TxnRequest> TXN = new Rule<>(
-            (rights, caller, request) -> RequestRights.demand(rights, caller.namespace(), TxnForm.txn(request)),
+            (rights, caller, request) -> {
+                RequestRights.demand(rights, caller.namespace(), TxnForm.txn(request));
+                // An empty transaction names no key, but returns the revision.
+                rights.demandAny();
+            },
             request -> !TxnRequests.writes(TxnForm.txn(request)),
             false);
 
     static final Rule<WatchRequest> WATCH = Rule.<WatchRequest>shows((rights, caller, request) -> {
                 if (request.hasCreateRequest()) {
                     demandWatch(rights, caller.namespace(), request);
+                } else {
+                    rights.demandAny();
                 }
             })
             .each();
@@ -72,6 +78,8 @@ final class EtcdRules {
         return Rule.shows((rights, caller, request) -> {
             if (caller.principal().isEmpty() || !caller.principal().equals(user.apply(request))) {
                 rights.demand(ACCESS);
+            } else {
+                rights.demandNothing();
             }
         });
     }
@@ -81,6 +89,8 @@ final class EtcdRules {
         return Rule.shows((rights, caller, request) -> {
             if (!gate.table().rolesOf(caller).contains(role.apply(request))) {
                 rights.demand(ACCESS);
+            } else {
+                rights.demandNothing();
             }
         });
     }

@@ -183,7 +183,7 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
             parts.limits.demand(caller, KeySelection.of(create.getKey(), create.getRangeEnd()));
             WatchSpec spec = WatchForm.of(create);
             Runnable whenClosed = parts.limits.perNamespace().apply(caller.namespace());
-            OpenWatch open = new OpenWatch(id == 0 ? chooseId() : id, this::enqueue);
+            OpenWatch open = new OpenWatch(id == 0 ? chooseId() : id, caller.namespace(), this::enqueue);
             watches.put(open.id(), new Watching(open, spec));
             open.open(parts.hub, spec, whenClosed);
         } catch (StatusRuntimeException e) {

@@ -1,6 +1,7 @@
 package dev.store.server.health;
 
 import dev.store.raft.Replica;
+import dev.store.server.edge.ForeignServices;
 import io.grpc.BindableService;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;
@@ -37,9 +38,9 @@ public final class HealthMonitor {
         health.setStatus(READY, ServingStatus.NOT_SERVING);
     }
 
-    /** The health service. */
+    /** The health service, which is public. */
     public BindableService service() {
-        return health.getHealthService();
+        return () -> ForeignServices.open(health.getHealthService().bindService());
     }
 
     /** Looks at the replica; to be called a few times a second. */

@@ -46,7 +46,11 @@ public final class KvService implements BindableService {
             request -> NameSpan.of(request.getRange().getKeys()));
 
     private static final Rule<TxnRequest> TXN = new Rule<>(
-            (rights, caller, request) -> RequestRights.demand(rights, caller.namespace(), request.getTxn()),
+            (rights, caller, request) -> {
+                RequestRights.demand(rights, caller.namespace(), request.getTxn());
+                // An empty transaction names no key, but returns the revision.
+                rights.demandAny();
+            },
             request -> !TxnRequests.writes(request.getTxn()),
             false);
 

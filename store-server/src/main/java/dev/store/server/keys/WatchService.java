@@ -25,6 +25,8 @@ public final class WatchService implements BindableService {
                             AccessKind.ACCESS_KIND_KEYS,
                             caller.in(create.getNamespace()).namespace(),
                             NameSpan.of(create.getKeys())));
+                } else {
+                    rights.demandAny();
                 }
             })
             .each();

@@ -32,7 +32,7 @@ final class WatchStream extends WatchPump<WatchRequest> {
     private final Map<Long, OpenWatch> watches = new LinkedHashMap<>();
     private long lastChosenId;
 
-    private record Admitted(WatchSpec spec, Runnable whenClosed) {}
+    private record Admitted(String namespace, WatchSpec spec, Runnable whenClosed) {}
 
     WatchStream(
             Caller caller,
@@ -49,7 +49,7 @@ final class WatchStream extends WatchPump<WatchRequest> {
 
     @Override
     protected void emit(OpenWatch watch, WatchOutput output) {
-        call().onNext(WatchFrames.of(watch.id(), output));
+        call().onNext(WatchFrames.of(watch.id(), output).in(watch.namespace()));
         if (output instanceof WatchOutput.Canceled) {
             watches.remove(watch.id());
             watch.close();
@@ -80,7 +80,7 @@ final class WatchStream extends WatchPump<WatchRequest> {
         long id = create.getWatchId() == 0 ? chooseId() : create.getWatchId();
         Admitted admitted = admitted(id, create);
         if (admitted != null) {
-            OpenWatch watch = new OpenWatch(id, this::enqueue);
+            OpenWatch watch = new OpenWatch(id, admitted.namespace, this::enqueue);
             watches.put(id, watch);
             watch.open(hub, admitted.spec, admitted.whenClosed);
         }
@@ -97,7 +97,7 @@ final class WatchStream extends WatchPump<WatchRequest> {
             Caller asking = caller.in(create.getNamespace());
             WatchSpec spec = Requests.watch(asking.namespace(), create);
             limits.demand(asking, create.getKeys());
-            return new Admitted(spec, limits.perNamespace().apply(asking.namespace()));
+            return new Admitted(asking.namespace(), spec, limits.perNamespace().apply(asking.namespace()));
         } catch (StoreException e) {
             endedWatch(id, e.code(), String.valueOf(e.getMessage()));
             return null;

@@ -10,6 +10,7 @@ import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.Encryption;
 import dev.store.api.v1.TrafficExplainRequest;
 import dev.store.api.v1.TrafficExplainResponse;
+import dev.store.api.v1.TrafficGrpc;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRoute;
 import dev.store.api.v1.TrafficRules;
@@ -19,7 +20,8 @@ import dev.store.api.v1.TrafficVersion;
 import dev.store.raft.Caller;
 import dev.store.raft.access.Demand;
 import dev.store.raft.access.NameSpan;
-import dev.store.raft.access.Rights;
+import dev.store.server.edge.Gate;
+import dev.store.server.edge.ReadFilter;
 import dev.store.server.gray.Instance;
 import dev.store.server.records.KnownServices;
 import dev.store.server.steering.GrayPolicy;
@@ -29,7 +31,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -38,14 +39,14 @@ final class Explainer {
     private final PolicyRule rule;
     private final TrafficPolicies policies;
     private final KnownServices services;
-    private final Function<Caller, Rights> rights;
+    private final Gate gate;
 
-    /** @param rights what a caller may do now */
-    Explainer(PolicyRule rule, TrafficPolicies policies, KnownServices services, Function<Caller, Rights> rights) {
+    /** @param gate decides which services the caller may read */
+    Explainer(PolicyRule rule, TrafficPolicies policies, KnownServices services, Gate gate) {
         this.rule = rule;
         this.policies = policies;
         this.services = services;
-        this.rights = rights;
+        this.gate = gate;
     }
 
     /** The call of a request. */
@@ -79,10 +80,12 @@ final class Explainer {
         TrafficExplainResponse.Builder answer = TrafficExplainResponse.newBuilder();
         Set<String> notes = new LinkedHashSet<>();
         TrafficPolicy policy = policy(caller, request, answer, notes);
+        ReadFilter filter = gate.filter(caller, TrafficGrpc.getExplainMethod().getFullMethodName());
         Destinations destinations = new Destinations(
                 policy,
                 request.getZone(),
-                service -> mayRead(caller, service)
+                service -> filter.allows(
+                                Demand.read(AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameSpan.of(service)))
                         ? Destinations.Seen.of(services.service(caller.namespace(), service))
                         : Destinations.Seen.HIDDEN);
         if (policy.hasTls()) {
@@ -139,11 +142,6 @@ final class Explainer {
         }
         answer.setVersion(version.getVersion());
         return version.getPolicy();
-    }
-
-    private boolean mayRead(Caller caller, String service) {
-        return rights.apply(caller)
-                .allows(Demand.read(AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameSpan.of(service)));
     }
 
     private static String encryption(TrafficPolicy policy) {

@@ -42,7 +42,7 @@ public final class TrafficFace implements Face {
 
     @Override
     public void open(Core core, Ports ports) {
-        Explainer explainer = new Explainer(rule, policies, services, core.gate()::rights);
+        Explainer explainer = new Explainer(rule, policies, services, core.gate());
         ports.grpc().add(new TrafficService(policies, core.records(), core.headers(), explainer, watches).bound());
     }
 

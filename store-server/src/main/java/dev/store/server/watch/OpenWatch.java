@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** One watch of a stream: stands in the stream's queue whenever it may have something to say, at most once. */
 public final class OpenWatch {
     private final long id;
+    private final String namespace;
     private final Consumer<OpenWatch> queue;
     private final AtomicBoolean queued = new AtomicBoolean();
     private @Nullable Watcher watcher;
@@ -22,8 +23,9 @@ public final class OpenWatch {
      *
      * @param queue takes the watch in when it has something to say
      */
-    public OpenWatch(long id, Consumer<OpenWatch> queue) {
+    public OpenWatch(long id, String namespace, Consumer<OpenWatch> queue) {
         this.id = id;
+        this.namespace = namespace;
         this.queue = queue;
     }
 
@@ -41,6 +43,11 @@ public final class OpenWatch {
     /** Number of the watch on its stream. */
     public long id() {
         return id;
+    }
+
+    /** The namespace of the watched keys. */
+    public String namespace() {
+        return namespace;
     }
 
     /** The next output, or null if there is none now. The watch must have been taken from the queue before. */

@@ -9,11 +9,14 @@ import dev.store.api.v1.XdsClient;
 import dev.store.raft.Caller;
 import dev.store.raft.access.Demand;
 import dev.store.raft.access.NameSpan;
+import dev.store.server.edge.ReadFilter;
 import dev.store.server.edge.RequestStream;
 import dev.store.server.edge.Unread;
 import dev.store.server.gray.Instance;
 import dev.store.server.xds.ResourceName.Place;
 import dev.store.server.xds.v3.Node;
+import io.envoyproxy.envoy.service.discovery.v3.AggregatedDiscoveryServiceGrpc;
+import io.grpc.MethodDescriptor;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -37,6 +40,7 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
     private final Caller caller;
     private final XdsParts parts;
     private final Unread unread;
+    private final ReadFilter filter;
     private final Set<Followed> changed = ConcurrentHashMap.newKeySet();
     private final Consumer<Followed> note = this::changed;
     private final Proxies.Follower namespace = this::namespaceChanged;
@@ -59,6 +63,10 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
         super(call, executor);
         this.caller = caller;
         this.parts = parts;
+        MethodDescriptor<?, ?> method = this instanceof DeltaStream
+                ? AggregatedDiscoveryServiceGrpc.getDeltaAggregatedResourcesMethod()
+                : AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod();
+        this.filter = parts.gate().filter(caller, method.getFullMethodName());
         this.unread = new Unread(parts.nanoClock());
     }
 
@@ -364,9 +372,8 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
     }
 
     private boolean isReadable(ResourceName name) {
-        return parts.gate()
-                .rights(caller)
-                .allows(Demand.read(AccessKind.ACCESS_KIND_SERVICES, name.namespace(), NameSpan.of(name.service())));
+        return filter.allows(
+                Demand.read(AccessKind.ACCESS_KIND_SERVICES, name.namespace(), NameSpan.of(name.service())));
     }
 
     /** The client could not take over what it was sent. */

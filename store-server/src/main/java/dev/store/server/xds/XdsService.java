@@ -18,9 +18,9 @@ import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.raft.access.Demand;
 import dev.store.raft.access.NameSpan;
-import dev.store.raft.access.Rights;
 import dev.store.server.edge.Gate;
 import dev.store.server.edge.Headers;
+import dev.store.server.edge.ReadFilter;
 import dev.store.server.edge.Rule;
 import dev.store.server.edge.ServiceMethods;
 import dev.store.server.peer.v1.LocalClientsResponse;
@@ -98,17 +98,18 @@ final class XdsService implements BindableService {
             throw invalid("node", "\"\"", "the id of a client's node");
         }
         return survey.ask(() -> own.dump(request), stub -> stub.localDump(request))
-                .thenApply(answers -> shown(gate.rights(caller), answers));
+                .thenApply(answers ->
+                        shown(gate.filter(caller, XdsGrpc.getDumpMethod().getFullMethodName()), answers));
     }
 
-    private XdsDumpResponse shown(Rights rights, List<Answer<LocalDumpResponse>> answers) {
+    private XdsDumpResponse shown(ReadFilter filter, List<Answer<LocalDumpResponse>> answers) {
         XdsDumpResponse.Builder response = XdsDumpResponse.newBuilder().setHeader(headers.now());
         for (Answer<LocalDumpResponse> answer : answers) {
             LocalDumpResponse said = answer.said();
             // It may be connected to several, and is sent the same by all.
             if (said != null && said.getResourcesCount() > 0) {
                 said.getResourcesList().stream()
-                        .filter(local -> rights.allows(Demand.read(
+                        .filter(local -> filter.allows(Demand.read(
                                 AccessKind.ACCESS_KIND_SERVICES,
                                 local.getNamespace(),
                                 NameSpan.of(local.getService()))))

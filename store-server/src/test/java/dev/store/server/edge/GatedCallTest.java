@@ -3,102 +3,31 @@ package dev.store.server.edge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
-import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessAction;
-import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.GetRequest;
 import dev.store.api.v1.GetResponse;
-import dev.store.api.v1.Grant;
 import dev.store.api.v1.KVGrpc;
-import dev.store.api.v1.KeySelector;
-import dev.store.api.v1.LeaseGrpc;
 import dev.store.api.v1.LeaseKeepAliveRequest;
 import dev.store.api.v1.LeaseKeepAliveResponse;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.PutRequest;
 import dev.store.api.v1.PutResponse;
 import dev.store.api.v1.RangeChunk;
-import dev.store.api.v1.RangeRequest;
-import dev.store.api.v1.WatchCreate;
 import dev.store.api.v1.WatchGrpc;
 import dev.store.api.v1.WatchRequest;
 import dev.store.api.v1.WatchResponse;
-import dev.store.raft.access.AccessTable;
 import dev.store.raft.access.Credential;
-import dev.store.raft.v1.AccessRoleRecord;
 import dev.store.raft.v1.AccessUserRecord;
-import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
-import io.grpc.Server;
-import io.grpc.inprocess.InProcessChannelBuilder;
-import io.grpc.inprocess.InProcessServerBuilder;
-import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Everything runs in the test's own thread, so what has not happened after a call does not happen later. */
-class GatedCallTest {
-    private static final String SECRET = "alice's token";
-    private static final AccessKind KEYS = AccessKind.ACCESS_KIND_KEYS;
-    private static final AccessAction READ = AccessAction.ACCESS_ACTION_READ;
-    private static final AccessAction WRITE = AccessAction.ACCESS_ACTION_WRITE;
-
-    private final WatchedServices services = new WatchedServices();
-    private final List<String> served = services.served;
-    private final List<String> told = new ArrayList<>();
-    private final List<String> refusals = new ArrayList<>();
-
-    private AccessTable table = AccessTable.empty();
-    private CompletableFuture<?> caughtUp = CompletableFuture.completedFuture(null);
-    private int catchUps;
-    private long nowMs = 1_000;
-    private Server server;
-    private ManagedChannel channel;
-
-    @BeforeEach
-    void open() throws Exception {
-        Gate gate = new Gate(
-                () -> table,
-                () -> {
-                    catchUps++;
-                    return caughtUp;
-                },
-                () -> nowMs);
-        gate.add((caller, method, reason, enforced) ->
-                refusals.add(caller.principal() + " " + method + " " + reason.code() + " " + enforced));
-        String name = UUID.randomUUID().toString();
-        server = services.addTo(InProcessServerBuilder.forName(name).directExecutor())
-                .addTransportFilter(new Callers.Addresses(gate))
-                .build()
-                .start();
-        Metadata proof = new Metadata();
-        proof.put(Gate.AUTHORIZATION, "Bearer " + SECRET);
-        channel = InProcessChannelBuilder.forName(name)
-                .directExecutor()
-                .intercept(MetadataUtils.newAttachHeadersInterceptor(proof))
-                .build();
-        table.credentials().add(new Credential("alice", Gate.hash(SECRET), 5_000));
-        table = table.with(AccessMode.ACCESS_MODE_ENFORCE);
-        allow(READ, WRITE);
-    }
-
-    @AfterEach
-    void close() {
-        channel.shutdownNow();
-        server.shutdownNow();
-    }
-
+/** Authorization of a call, from its start to its last response. */
+class GatedCallTest extends GatedCallFixture {
     @Test
     void whoMayNotIsRefusedOnceThisMemberHasCaughtUp() {
         get("other");
@@ -357,70 +286,5 @@ class GatedCallTest {
                         .get(GetRequest.newBuilder().setKey(bytes("app/defect")).build()))
                 .hasMessageContaining("INTERNAL");
         assertThat(refusals).isEmpty();
-    }
-
-    private StreamObserver<LeaseKeepAliveRequest> keepAlive() {
-        served.clear();
-        StreamObserver<LeaseKeepAliveRequest> stream =
-                LeaseGrpc.newStub(channel).keepAlive(listener());
-        stream.onNext(LeaseKeepAliveRequest.getDefaultInstance());
-        return stream;
-    }
-
-    private void get(String key) {
-        KVGrpc.newStub(channel).get(GetRequest.newBuilder().setKey(bytes(key)).build(), listener());
-    }
-
-    private <A> StreamObserver<A> listener() {
-        return new StreamObserver<>() {
-            @Override
-            public void onNext(A answer) {
-                told.add("answer");
-            }
-
-            @Override
-            public void onError(Throwable failure) {
-                told.add(GrpcErrors.fromGrpc(failure).code().name());
-            }
-
-            @Override
-            public void onCompleted() {
-                told.add("end");
-            }
-        };
-    }
-
-    private void allow(AccessAction... actions) {
-        allow("app/", actions);
-    }
-
-    /** From now on alice may do this and nothing else. */
-    private void allow(String prefix, AccessAction... actions) {
-        AccessRoleRecord.Builder role = AccessRoleRecord.newBuilder();
-        if (actions.length > 0) {
-            role.addGrants(Grant.newBuilder()
-                    .setKind(KEYS)
-                    .addAllActions(List.of(actions))
-                    .setNames(KeySelector.newBuilder().setPrefix(bytes(prefix))));
-        }
-        table = table.withRole("app", role.build())
-                .withUser("alice", AccessUserRecord.newBuilder().addRoles("app").build());
-    }
-
-    private static RangeRequest range(String prefix) {
-        RangeRequest.Builder request = RangeRequest.newBuilder();
-        request.getRangeBuilder().getKeysBuilder().setPrefix(bytes(prefix));
-        return request.build();
-    }
-
-    private static WatchRequest watch(String key) {
-        return WatchRequest.newBuilder()
-                .setCreate(WatchCreate.newBuilder()
-                        .setKeys(KeySelector.newBuilder().setKey(bytes(key))))
-                .build();
-    }
-
-    private static ByteString bytes(String text) {
-        return ByteString.copyFromUtf8(text);
     }
 }

@@ -11,6 +11,7 @@ import dev.store.raft.Caller;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.inprocess.InProcessChannelBuilder;
@@ -62,6 +63,7 @@ class ServiceMethodsTest {
     @Test
     void onlyACallFromWithinTheProcessSpeaksForAnotherAddress() throws Exception {
         Server server = InProcessServerBuilder.forName("callers")
+                .addTransportFilter(new Callers.Addresses(Gate.open()))
                 .addService(service())
                 .build()
                 .start();
@@ -74,6 +76,33 @@ class ServiceMethodsTest {
             channel.shutdownNow();
             server.shutdownNow();
         }
+    }
+
+    @Test
+    void aTransportWithoutTheAuthorizerServesNobody() throws Exception {
+        Server server = InProcessServerBuilder.forName("no-authorizer")
+                .addService(ServerInterceptors.intercept(service(), new FailureInterceptor(new CallFigures())))
+                .build()
+                .start();
+        ManagedChannel channel =
+                InProcessChannelBuilder.forName("no-authorizer").build();
+        try {
+            assertThatThrownBy(() -> KVGrpc.newBlockingStub(channel).delete(REQUEST))
+                    .hasMessageContaining("PERMISSION_DENIED")
+                    .hasMessageContaining("no authorizer");
+            assertThat(seen).isEmpty();
+        } finally {
+            channel.shutdownNow();
+            server.shutdownNow();
+        }
+    }
+
+    @Test
+    void aServiceWithoutRulesCannotBeAddedToTheClientPort() {
+        ServerServiceDefinition unbound = new KVGrpc.KVImplBase() {}.bindService();
+
+        assertThatThrownBy(() -> AuthorizedHandler.requireForAll(unbound))
+                .hasMessageContaining("has no authorization rule");
     }
 
     @Test

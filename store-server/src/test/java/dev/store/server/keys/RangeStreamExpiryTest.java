@@ -14,6 +14,7 @@ import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeChunk;
 import dev.store.api.v1.RangeRequest;
 import dev.store.raft.Replica;
+import dev.store.server.edge.Gate;
 import dev.store.server.edge.Headers;
 import dev.store.server.edge.ReadPool;
 import dev.store.server.edge.Reads;
@@ -104,6 +105,7 @@ class RangeStreamExpiryTest {
         Reads reads = new Reads(replica, pool, Duration.ofSeconds(20));
         RangeStreams streams = new RangeStreams(reads, headers, timer, Limits.STREAM_LIFE);
         return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .addTransportFilter(Gate.open().transportFilter())
                 .addService(new KvService(replica, reads, headers, streams))
                 .build()
                 .start();

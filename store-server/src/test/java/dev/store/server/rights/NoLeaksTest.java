@@ -10,9 +10,13 @@ import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigGetRequest;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigKey;
+import dev.store.api.v1.ConfigKnown;
 import dev.store.api.v1.ConfigListRequest;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigSearchRequest;
+import dev.store.api.v1.ConfigSubscribeRequest;
+import dev.store.api.v1.ConfigSubscribeResponse;
+import dev.store.api.v1.ConfigSubscription;
 import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.Grant;
@@ -34,10 +38,13 @@ import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeRequest;
 import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.StatusRequest;
+import dev.store.api.v1.TxnRequest;
 import dev.store.server.testing.OneNode;
 import dev.store.server.testing.TestRights;
 import io.grpc.Channel;
+import io.grpc.StatusException;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -190,6 +197,67 @@ class NoLeaksTest extends OneNode {
         assertThat(config.list(ConfigListRequest.newBuilder().setGroup("own").build())
                         .getEntriesList())
                 .allMatch(entry -> entry.getKey().getGroup().equals("own"));
+    }
+
+    @Test
+    void aSubscriptionToTheWholeNamespaceNeedsPermissionForAllOfIt() {
+        publish(key(SECRET, name()), SECRET);
+
+        for (Channel caller : List.of(node().channel(), tenant)) {
+            assertThatThrownBy(() -> firstResponse(caller, ConfigSubscription.newBuilder()))
+                    .hasMessageContaining("PERMISSION_DENIED");
+        }
+        assertThat(firstResponse(root, ConfigSubscription.newBuilder()).toString())
+                .contains(SECRET);
+    }
+
+    @Test
+    void knownVersionsDoNotRevealWhichOtherEntriesExist() {
+        publish(key(SECRET, name()), SECRET);
+
+        for (String entry : List.of(name(), "missing")) {
+            ConfigSubscription.Builder subscription = ConfigSubscription.newBuilder()
+                    .addEntries(key("own", name()))
+                    .addKnown(
+                            ConfigKnown.newBuilder().setKey(key(SECRET, entry)).setVersion(1));
+            assertThat(firstResponse(tenant, subscription).getChangesList()).isEmpty();
+        }
+    }
+
+    @Test
+    void aSearchCannotBeResumedInAnotherGroup() {
+        publish(key(SECRET, name()), "first line\nhere is 1234");
+        ConfigSearchRequest resumed = ConfigSearchRequest.newBuilder()
+                .setGroup("own")
+                .setPattern("here")
+                .setAfter(key(SECRET, name()))
+                .setAfterLine(1)
+                .build();
+
+        assertThatThrownBy(() -> ConfigGrpc.newBlockingStub(tenant).search(resumed))
+                .hasMessageContaining("expected: an entry of group own");
+    }
+
+    @Test
+    void anEmptyTransactionIsAnsweredToKnownCallersOnly() {
+        TxnRequest empty = TxnRequest.getDefaultInstance();
+
+        assertThatThrownBy(() -> node().kv().txn(empty)).hasMessageContaining("PERMISSION_DENIED");
+        assertThat(KVGrpc.newBlockingStub(tenant).txn(empty).getResult().getSucceeded())
+                .isTrue();
+    }
+
+    private static ConfigSubscribeResponse firstResponse(Channel caller, ConfigSubscription.Builder subscription) {
+        var call = ConfigGrpc.newBlockingV2Stub(caller).subscribe();
+        try {
+            call.write(
+                    ConfigSubscribeRequest.newBuilder().setStart(subscription).build());
+            return Objects.requireNonNull(call.read());
+        } catch (InterruptedException | StatusException e) {
+            throw new IllegalStateException(e);
+        } finally {
+            call.cancel("done", null);
+        }
     }
 
     @Test
