@@ -28,7 +28,7 @@ final class CatalogRoutes {
         routes.get("catalog/services", ask -> all(ask, CatalogRoutes::names))
                 .get("catalog/nodes", ask -> all(ask, CatalogRoutes::nodes))
                 .get("catalog/service/", ask -> service(ask, "catalog", false, Shown::row))
-                .get("catalog/connect/", ask -> Answer.json(Json.array()).now())
+                .getPublic("catalog/connect/", ask -> Answer.json(Json.array()).now())
                 .get("catalog/node/", ask -> node(ask, false))
                 .get("catalog/node-services/", ask -> node(ask, true))
                 .put("catalog/register", CatalogRoutes::register)
@@ -36,7 +36,7 @@ final class CatalogRoutes {
                 .get(
                         "health/service/",
                         ask -> service(ask, "health", ask.params().isTrue("passing"), Shown::health))
-                .get("health/connect/", ask -> Answer.json(Json.array()).now())
+                .getPublic("health/connect/", ask -> Answer.json(Json.array()).now())
                 .get("health/checks/", ask -> {
                     String service = ask.name("service name");
                     return Waits.answer(ask, ServiceReads.changes(ask, service), (read, known) -> ServiceReads.one(

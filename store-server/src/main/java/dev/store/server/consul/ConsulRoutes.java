@@ -1,6 +1,7 @@
 package dev.store.server.consul;
 
 import com.linecorp.armeria.common.HttpMethod;
+import dev.store.server.http.PermissionChecks;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -36,6 +37,14 @@ final class ConsulRoutes {
 
     ConsulRoutes get(String path, Handler handler) {
         return add(path, EnumSet.of(HttpMethod.GET), handler);
+    }
+
+    /** A route that anyone may request, because its responses hold no stored data. */
+    ConsulRoutes getPublic(String path, Handler handler) {
+        return get(path, ask -> {
+            PermissionChecks.declarePublic(ask.context());
+            return handler.answer(ask);
+        });
     }
 
     ConsulRoutes put(String path, Handler handler) {

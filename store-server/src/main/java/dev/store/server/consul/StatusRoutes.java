@@ -21,14 +21,14 @@ final class StatusRoutes {
                                 .filter(member -> member.getRole() != MemberRole.MEMBER_ROLE_LEARNER)
                                 .map(Member::getRaftEndpoint)
                                 .toList()))))
-                .get("agent/self", StatusRoutes::self)
+                .getPublic("agent/self", StatusRoutes::self)
                 .get("agent/members", ask -> members(ask).thenApply(StatusRoutes::list))
-                .get("catalog/datacenters", ask -> Answer.json(Json.array(List.of(Nodes.DATACENTER)))
+                .getPublic("catalog/datacenters", ask -> Answer.json(Json.array(List.of(Nodes.DATACENTER)))
                         .now())
                 .put("event/fire/", ask -> {
                     throw new ConsulException(501, "events are not offered (expected: keys, which can be watched)");
                 })
-                .get("event/list", ask -> Answer.json(Json.array()).now());
+                .getPublic("event/list", ask -> Answer.json(Json.array()).now());
     }
 
     private static CompletableFuture<List<Member>> members(Ask ask) {

@@ -6,12 +6,14 @@ import dev.store.server.records.KnownService;
 import dev.store.server.records.KnownServices;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,11 +54,17 @@ final class Names {
         return exact != null ? exact : services.service(namespace, name.toLowerCase(Locale.ROOT));
     }
 
-    /** A service whose name has these letters, found among all; null if there is none. */
+    /** The accepted service that best matches a name in any letter case; null if there is none. */
     @Nullable
-    KnownService service(String namespace, String name, Spelled all) {
-        String known = all.services.get(name.toLowerCase(Locale.ROOT));
-        return known == null ? null : services.service(namespace, known);
+    KnownService service(String namespace, String name, Spelled all, Predicate<String> accepted) {
+        String lower = name.toLowerCase(Locale.ROOT);
+        for (String spelling : List.of(name, lower, all.services.getOrDefault(lower, lower))) {
+            KnownService service = accepted.test(spelling) ? services.service(namespace, spelling) : null;
+            if (service != null) {
+                return service;
+            }
+        }
+        return null;
     }
 
     /** All names of a namespace, as they were a second ago or later. */

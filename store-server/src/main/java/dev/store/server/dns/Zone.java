@@ -7,6 +7,7 @@ import dev.store.api.v1.InstanceState;
 import dev.store.raft.Caller;
 import dev.store.raft.access.Demand;
 import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.Rights;
 import dev.store.server.edge.Gate;
 import dev.store.server.records.KnownService;
 import io.grpc.Metadata;
@@ -16,6 +17,9 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Name;
@@ -75,6 +79,7 @@ final class Zone {
             return CompletableFuture.completedFuture(reply.code(Rcode.SERVFAIL));
         }
         reply.known();
+        // Only nodes and services are stored data. The other answers follow from the query alone, and are public.
         return switch (asked.kind()) {
             case DOMAIN -> {
                 if (type == Type.SOA || type == Type.ANY) {
@@ -96,20 +101,50 @@ final class Zone {
     }
 
     private CompletableFuture<Reply> service(Caller caller, Reply reply, AskedName asked, int type) {
-        Found found = find(asked, name -> names.service(asked.namespace(), name));
-        if (found != null) {
-            return service(caller, reply, asked, type, found);
+        Found direct = find(asked, name -> names.service(asked.namespace(), name));
+        if (direct != null && gate.rights(caller).allows(toRead(asked, direct.service.name()))) {
+            return instances(caller, reply, asked, type, direct, direct.service.name());
         }
-        return names.all(asked.namespace())
-                .thenCompose(all -> service(
-                        caller, reply, asked, type, find(asked, name -> names.service(asked.namespace(), name, all))));
+        return names.all(asked.namespace()).thenCompose(all -> search(caller, reply, asked, type, all));
     }
 
-    private CompletableFuture<Reply> service(
-            Caller caller, Reply reply, AskedName asked, int type, @Nullable Found found) {
-        // Who may not know of a service is not told either that there is none.
-        String name = found == null ? String.join(".", asked.words()) : found.service.name();
-        return admit(caller, asked, NameSpan.of(name)).thenCompose(by -> {
+    /**
+     * A query can stand for several services: with or without a tag, and in any letter case. The response must not reveal whether
+     * those exist that the caller may not read. So they count as missing, and the query is refused only if the caller may read
+     * none of the services that it could mean.
+     */
+    private CompletableFuture<Reply> search(Caller caller, Reply reply, AskedName asked, int type, Names.Spelled all) {
+        Rights granted = gate.table().rights(caller);
+        Predicate<String> readable = name -> granted.allows(toRead(asked, name));
+        Found found = find(asked, name -> names.service(asked.namespace(), name, all, any -> true));
+        Found visible = find(asked, name -> names.service(asked.namespace(), name, all, readable));
+        String permitted = visible != null
+                ? visible.service.name()
+                : meanings(asked).filter(readable).findFirst().orElse(null);
+        if (permitted == null) {
+            String denied = found == null ? meanings(asked).findFirst().orElseThrow() : found.service.name();
+            return instances(caller, reply, asked, type, found, denied);
+        }
+        boolean hidden = found != null && !gate.filter(caller, METHOD).allows(toRead(asked, found.service.name()));
+        return instances(caller, reply, asked, type, hidden ? visible : found, permitted);
+    }
+
+    /** The service names that a query can stand for. */
+    private static Stream<String> meanings(AskedName asked) {
+        List<String> words = asked.words();
+        return IntStream.range(asked.kind() == AskedName.Kind.SERVICE ? 0 : 1, Math.min(2, words.size()))
+                .mapToObj(first -> String.join(".", words.subList(first, words.size())))
+                .flatMap(name -> Stream.of(name, name.toLowerCase(Locale.ROOT)));
+    }
+
+    private static Demand toRead(AskedName asked, String service) {
+        return Demand.read(AccessKind.ACCESS_KIND_SERVICES, asked.namespace(), NameSpan.of(service));
+    }
+
+    /** @param checked the service that the caller must be allowed to read */
+    private CompletableFuture<Reply> instances(
+            Caller caller, Reply reply, AskedName asked, int type, @Nullable Found found, String checked) {
+        return admit(caller, asked, NameSpan.of(checked)).thenCompose(by -> {
             List<InstanceState> instances = found == null ? List.of() : found.instances(asked.port());
             HostRecords.add(reply, asked, type, ttl, instances);
             return done(reply, asked, !instances.isEmpty());

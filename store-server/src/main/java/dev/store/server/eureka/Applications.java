@@ -68,7 +68,12 @@ final class Applications {
     /** An instance of an application; null if it is not known here. */
     @Nullable
     Shown find(String application, String id) {
-        for (KnownService service : of(application)) {
+        return find(of(application), id);
+    }
+
+    /** An instance of one of these services; null if none has it. */
+    static @Nullable Shown find(List<KnownService> services, String id) {
+        for (KnownService service : services) {
             for (InstanceState state : service.instances()) {
                 if (Shown.id(state.getInstance()).equals(id)) {
                     return new Shown(state, service.isProtected());

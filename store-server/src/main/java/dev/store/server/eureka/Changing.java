@@ -10,19 +10,22 @@ import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.RegisterRequest;
-import dev.store.api.v1.ResolveRequest;
 import dev.store.api.v1.UpdateInstanceRequest;
 import dev.store.server.http.Calls;
+import dev.store.server.records.KnownService;
+import dev.store.server.records.Records;
 import io.grpc.Channel;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** What clients of Eureka do with instances, as the calls that others make. */
 final class Changing {
-    private final Applications applications;
+    private final Records records;
 
-    Changing(Applications applications) {
-        this.applications = applications;
+    Changing(Records records) {
+        this.records = records;
     }
 
     /**
@@ -30,12 +33,13 @@ final class Changing {
      *
      * @param store makes calls in the name of the caller
      * @param id of the instance; empty for one that is being registered
+     * @param services the current services of the application for which the caller has a permission
      */
-    record Asked(Channel store, String application, String id) {}
+    record Asked(Channel store, String application, String id, Supplier<List<KnownService>> services) {}
 
     CompletableFuture<?> register(Asked asked, JsonNode form) {
         Instance instance = Registration.of(form, asked.application);
-        Shown before = applications.find(asked.application, instance.getId());
+        Shown before = Applications.find(asked.services.get(), instance.getId());
         return Calls.call(
                 asked.store,
                 DiscoveryGrpc.getRegisterMethod(),
@@ -104,18 +108,13 @@ final class Changing {
     }
 
     private CompletableFuture<?> with(Asked asked, Function<Shown, CompletableFuture<?>> change) {
-        Shown known = applications.find(asked.application, asked.id);
+        Shown known = Applications.find(asked.services.get(), asked.id);
         if (known != null) {
             return change.apply(known);
         }
         // It may just have been registered at another member.
-        ResolveRequest fresh = ResolveRequest.newBuilder()
-                .setService(Registration.service(asked.application))
-                .setRead(ReadOptions.getDefaultInstance())
-                .setLimit(1)
-                .build();
-        return Calls.call(asked.store, DiscoveryGrpc.getResolveMethod(), fresh).thenCompose(done -> {
-            Shown found = applications.find(asked.application, asked.id);
+        return records.fresh(ReadOptions.getDefaultInstance()).thenCompose(revision -> {
+            Shown found = Applications.find(asked.services.get(), asked.id);
             return found == null ? CompletableFuture.failedFuture(EurekaException.notFound()) : change.apply(found);
         });
     }

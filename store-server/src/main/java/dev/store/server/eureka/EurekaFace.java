@@ -19,7 +19,8 @@ public final class EurekaFace implements Face {
         RecentChanges changes = new RecentChanges(applications, core.threads().background(), System::nanoTime);
         services.follow(changes);
         ports.http()
-                .add((routes, store) ->
-                        routes.addBelow(EurekaService.PATH, new EurekaService(store, applications, changes)));
+                .add((routes, store) -> routes.addBelow(
+                        EurekaService.PATH,
+                        new EurekaService(store, applications, changes, core.gate(), core.records())));
     }
 }

@@ -14,13 +14,17 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.v1.AccessKind;
+import dev.store.raft.Caller;
 import dev.store.raft.access.Demand;
 import dev.store.raft.access.NameSpan;
+import dev.store.server.edge.Gate;
+import dev.store.server.edge.ReadFilter;
 import dev.store.server.http.Calls;
 import dev.store.server.http.LargeBodies;
 import dev.store.server.http.Utf8Targets;
 import dev.store.server.http.WholeAnswers;
 import dev.store.server.records.KnownService;
+import dev.store.server.records.Records;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -36,16 +40,18 @@ final class EurekaService implements WholeAnswers {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Calls store;
+    private final Gate gate;
     private final Applications applications;
     private final RecentChanges changes;
     private final Changing changing;
     private final WholeList whole;
 
-    EurekaService(Calls store, Applications applications, RecentChanges changes) {
+    EurekaService(Calls store, Applications applications, RecentChanges changes, Gate gate, Records records) {
+        this.gate = gate;
         this.store = store;
         this.applications = applications;
         this.changes = changes;
-        this.changing = new Changing(applications);
+        this.changing = new Changing(records);
         this.whole = new WholeList(changes::version, () -> applications.list(shown -> true));
     }
 
@@ -119,14 +125,10 @@ final class EurekaService implements WholeAnswers {
     private CompletableFuture<HttpResponse> application(
             ServiceRequestContext context, List<String> parts, boolean json) {
         String name = parts.get(1);
-        List<KnownService> found = applications.of(name);
-        CompletableFuture<?> may = may(context, NameSpan.of(Registration.service(name)));
-        for (KnownService service : found) {
-            may = may.thenCompose(done -> may(context, NameSpan.of(service.name())));
-        }
-        return may.thenApply(done -> {
+        return may(context, NameSpan.of(Registration.service(name))).thenApply(caller -> {
+            List<KnownService> found = permitted(context, caller, name, Demand::read);
             if (parts.size() == 3) {
-                Shown shown = applications.find(name, parts.get(2));
+                Shown shown = Applications.find(found, parts.get(2));
                 if (shown == null) {
                     throw EurekaException.notFound();
                 }
@@ -142,7 +144,22 @@ final class EurekaService implements WholeAnswers {
         });
     }
 
-    private CompletableFuture<?> may(ServiceRequestContext context, NameSpan names) {
+    /** A permission for some services of a namespace. */
+    private interface Permission {
+        Demand of(AccessKind kind, String namespace, NameSpan names);
+    }
+
+    /** The services of an application, without those that differ in letter case and belong to another tenant. */
+    private List<KnownService> permitted(
+            ServiceRequestContext context, Caller caller, String application, Permission permission) {
+        ReadFilter filter = gate.filter(caller, context.method() + " " + context.path());
+        return applications.of(application).stream()
+                .filter(service -> filter.allows(permission.of(
+                        AccessKind.ACCESS_KIND_SERVICES, Applications.NAMESPACE, NameSpan.of(service.name()))))
+                .toList();
+    }
+
+    private CompletableFuture<Caller> may(ServiceRequestContext context, NameSpan names) {
         return store.admit(context, Demand.read(AccessKind.ACCESS_KIND_SERVICES, Applications.NAMESPACE, names));
     }
 
@@ -151,8 +168,24 @@ final class EurekaService implements WholeAnswers {
         if (!parts.get(0).equals("apps") || parts.size() < 2 || parts.size() > 4) {
             throw EurekaException.notFound();
         }
-        Changing.Asked asked =
-                new Changing.Asked(store.by(context), parts.get(1), parts.size() == 2 ? "" : parts.get(2));
+        // Checked first, so that the status does not tell other callers whether the instance exists.
+        String application = parts.get(1);
+        Demand any = Demand.any(
+                AccessKind.ACCESS_KIND_SERVICES,
+                Applications.NAMESPACE,
+                NameSpan.of(Registration.service(application)));
+        return store.admit(context, any).thenCompose(caller -> {
+            Changing.Asked asked = new Changing.Asked(
+                    store.by(context),
+                    application,
+                    parts.size() == 2 ? "" : parts.get(2),
+                    () -> permitted(context, caller, application, Demand::any));
+            return change(context, parts, content, asked);
+        });
+    }
+
+    private CompletableFuture<HttpResponse> change(
+            ServiceRequestContext context, List<String> parts, HttpData content, Changing.Asked asked) {
         String last = parts.size() == 4 ? parts.get(3) : "";
         CompletableFuture<?> done =
                 switch (context.method() + (parts.size() == 2 ? "" : " id") + (last.isEmpty() ? "" : " " + last)) {

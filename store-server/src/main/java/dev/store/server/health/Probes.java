@@ -29,9 +29,9 @@ public final class Probes implements Guest {
 
     @Override
     public void open(Routes routes, Calls store) {
-        routes.add("/livez", probe("livez", Glance::lives))
-                .add("/startupz", probe("startupz", Glance::hasStarted))
-                .add("/readyz", probe("readyz", Glance::isReady));
+        routes.addPublic("/livez", probe("livez", Glance::lives))
+                .addPublic("/startupz", probe("startupz", Glance::hasStarted))
+                .addPublic("/readyz", probe("readyz", Glance::isReady));
     }
 
     private HttpService probe(String name, Function<Glance, List<Check>> checks) {

@@ -60,7 +60,8 @@ public final class Calls implements AutoCloseable {
         if (caller.certificateName() != null) {
             who.put(CertificateName.HEADER, caller.certificateName());
         }
-        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(who));
+        return ClientInterceptors.intercept(
+                channel, MetadataUtils.newAttachHeadersInterceptor(who), PermissionChecks.markOnCall(request));
     }
 
     /** Makes a call with one answer. */
@@ -115,6 +116,7 @@ public final class Calls implements AutoCloseable {
     /** Completes with who sent a request, if he may do something for which there is no call; fails if not. */
     public CompletableFuture<Caller> admit(ServiceRequestContext request, Demand demand) {
         Origin caller = Origin.of(request);
+        PermissionChecks.markChecked(request);
         return gate.admit(
                 proof(request),
                 caller.certificateName(),

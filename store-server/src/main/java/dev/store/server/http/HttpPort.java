@@ -141,7 +141,7 @@ public final class HttpPort {
         decorators.forEach(builder::decorator);
         builder.decorator(RequestMemory::new);
         builder.decorator(service -> new LongRequests(service, MAX_REQUEST_BYTES));
-        Routes routes = new Routes(builder, calls).add("/health", health());
+        Routes routes = new Routes(builder, calls).addPublic("/health", health());
         guests.forEach(guest -> guest.open(routes, calls));
         routes.close();
         Server server = builder.build();

@@ -50,7 +50,15 @@ public final class Routes {
         }
     }
 
-    /** Adds one path: for everybody, unless it makes {@link Calls}, which are held against rights themselves. */
+    /** Adds a path that anyone may request, because its responses hold no stored data. */
+    public Routes addPublic(String path, HttpService service) {
+        return add(path, service.decorate((delegate, context, request) -> {
+            PermissionChecks.declarePublic(context);
+            return delegate.serve(context, request);
+        }));
+    }
+
+    /** Adds a path that is authorized by the {@link Calls} it makes, see {@link PermissionChecks}. */
     public Routes add(String path, HttpService service) {
         server.service("exact:" + path, service.decorate(this::guard));
         paths.add(path);
@@ -85,11 +93,11 @@ public final class Routes {
         var unused = context.log().whenComplete().thenRun(underWay::decrementAndGet);
         String credentials = BasicLogins.credentials(request);
         if (credentials == null) {
-            return service.serve(context, request);
+            return PermissionChecks.requireCheck(calls.gate(), context, service.serve(context, request));
         }
         return HttpResponse.of(logins.logIn(context, request, credentials)
                 .handle((proven, failure) -> failure == null
-                        ? served(service, context, proven)
+                        ? PermissionChecks.requireCheck(calls.gate(), context, served(service, context, proven))
                         : HttpErrors.answer(GrpcErrors.toGrpc(failure).getStatus())));
     }
 }

@@ -161,7 +161,7 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
         String namespace = caller.in(Viewer.said(node, "namespace")).namespace();
         client = Viewer.instance(node, caller.address());
         viewer = Viewer.of(node, namespace, parts.secrets().has(caller));
-        scope = viewer.isProxy() ? Scope.of(node, viewer, caller.principal()) : null;
+        scope = viewer.isProxy() ? Scope.of(node, viewer, caller) : null;
         about = Viewer.describe(node, namespace).toBuilder()
                 .setMember(parts.member())
                 .setAddress(caller.address())

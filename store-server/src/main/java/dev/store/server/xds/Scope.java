@@ -1,6 +1,7 @@
 package dev.store.server.xds;
 
 import com.google.protobuf.Value;
+import dev.store.raft.Caller;
 import dev.store.server.gray.Instance;
 import dev.store.server.xds.v3.Node;
 import java.util.Collection;
@@ -13,18 +14,20 @@ import java.util.function.Predicate;
  * What a proxy is for that listens for applications, and leads their calls to services by the host that they name.
  *
  * @param principal who it is, as that decides what it may see
+ * @param roles the roles from its identity provider, which can differ between two tokens of one principal
  * @param listen where it listens
  * @param services it leads to; none means all of its namespace
  */
-record Scope(Viewer viewer, String principal, String listen, List<String> services) {
+record Scope(Viewer viewer, String principal, List<String> roles, String listen, List<String> services) {
     /** What its listener and its routes are called. */
     static final String OUTBOUND = "outbound";
 
-    static Scope of(Node node, Viewer viewer, String principal) {
+    static Scope of(Node node, Viewer viewer, Caller caller) {
 
         return new Scope(
                 viewer,
-                principal,
+                caller.principal(),
+                caller.proof().roles(),
                 Bootstrap.listen(Viewer.said(node, "listen")).toString(),
                 node
                         .getMetadata()

@@ -97,32 +97,50 @@ final class XdsService implements BindableService {
         if (request.getNode().isEmpty()) {
             throw invalid("node", "\"\"", "the id of a client's node");
         }
-        return survey.ask(() -> own.dump(request), stub -> stub.localDump(request))
-                .thenApply(answers ->
-                        shown(gate.filter(caller, XdsGrpc.getDumpMethod().getFullMethodName()), answers));
+        return dump(gate.filter(caller, XdsGrpc.getDumpMethod().getFullMethodName()), request);
     }
 
-    private XdsDumpResponse shown(ReadFilter filter, List<Answer<LocalDumpResponse>> answers) {
-        XdsDumpResponse.Builder response = XdsDumpResponse.newBuilder().setHeader(headers.now());
+    private CompletableFuture<XdsDumpResponse> dump(ReadFilter filter, XdsDumpRequest request) {
+        return survey.ask(() -> own.dump(request), stub -> stub.localDump(request))
+                .thenCompose(answers -> page(filter, request, firstWithResources(answers)));
+    }
+
+    /** A client may be connected to several members, which all send it the same. */
+    private static LocalDumpResponse firstWithResources(List<Answer<LocalDumpResponse>> answers) {
         for (Answer<LocalDumpResponse> answer : answers) {
             LocalDumpResponse said = answer.said();
-            // It may be connected to several, and is sent the same by all.
             if (said != null && said.getResourcesCount() > 0) {
-                said.getResourcesList().stream()
-                        .filter(local -> filter.allows(Demand.read(
-                                AccessKind.ACCESS_KIND_SERVICES,
-                                local.getNamespace(),
-                                NameSpan.of(local.getService()))))
-                        .forEach(local -> response.addResources(local.getResource()));
-                XdsResource last =
-                        said.getResources(said.getResourcesCount() - 1).getResource();
-                return response.setMore(said.getMore())
-                        .setAfterKind(last.getKind())
-                        .setAfterName(last.getName())
-                        .build();
+                return said;
             }
         }
-        return response.build();
+        return LocalDumpResponse.getDefaultInstance();
+    }
+
+    /** The resources that the caller may read. The page ends at one of them, because its cursor is a resource name. */
+    private CompletableFuture<XdsDumpResponse> page(ReadFilter filter, XdsDumpRequest request, LocalDumpResponse all) {
+        List<XdsResource> readable = all.getResourcesList().stream()
+                .filter(local -> filter.allows(Demand.read(
+                        AccessKind.ACCESS_KIND_SERVICES, local.getNamespace(), NameSpan.of(local.getService()))))
+                .map(local -> local.getResource())
+                .toList();
+        if (readable.isEmpty() && all.getMore()) {
+            XdsResource skipped = all.getResources(all.getResourcesCount() - 1).getResource();
+            return dump(
+                    filter,
+                    request.toBuilder()
+                            .setAfterKind(skipped.getKind())
+                            .setAfterName(skipped.getName())
+                            .build());
+        }
+        XdsDumpResponse.Builder response = XdsDumpResponse.newBuilder().setHeader(headers.now());
+        if (!readable.isEmpty()) {
+            XdsResource last = readable.get(readable.size() - 1);
+            response.addAllResources(readable)
+                    .setMore(all.getMore())
+                    .setAfterKind(last.getKind())
+                    .setAfterName(last.getName());
+        }
+        return CompletableFuture.completedFuture(response.build());
     }
 
     private CompletableFuture<XdsBootstrapResponse> bootstrap(Caller caller, XdsBootstrapRequest request) {

@@ -20,7 +20,7 @@ public final class EtcdJson implements Guest {
 
     @Override
     public void open(Routes routes, Calls store) {
-        routes.add(
+        routes.addPublic(
                         "/version",
                         (context, request) -> request.method() == HttpMethod.GET
                                 ? HttpResponse.of(HttpStatus.OK, MediaType.JSON, version)
