@@ -11,6 +11,7 @@ import dev.store.raft.lease.LeaseState;
 import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
+import dev.store.raft.v1.Failure;
 import dev.store.raft.v1.KeepAliveReply;
 import dev.store.raft.v1.MembershipChange;
 import dev.store.raft.v1.TimeToLiveReply;
@@ -18,7 +19,9 @@ import dev.store.raft.watch.WatchHub;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +58,9 @@ public interface Replica extends AutoCloseable {
      * @param check null if a command passes at once
      */
     default void guard(Function<Command, @Nullable CompletableFuture<Void>> check) {}
+
+    /** Registers the listener for commands proposed here that access control denied in observe mode. Call it before serving. */
+    default void onObservedDenial(BiConsumer<Command, Failure> listener) {}
 
     /** Has somebody told of the changes of traced callers that are proposed here. To be called before calls come. */
     default void trace(TracedChanges observer) {}
@@ -111,6 +117,11 @@ public interface Replica extends AutoCloseable {
      * {@link #read} has completed they are as fresh as its options demanded.
      */
     List<LeaseState> leases();
+
+    /** One of {@link #leases}. */
+    default Optional<LeaseState> lease(long leaseId) {
+        return leases().stream().filter(lease -> lease.id() == leaseId).findFirst();
+    }
 
     /**
      * The scoped keys attached to a lease that this member has applied, in order; empty if there is no such lease. It may have

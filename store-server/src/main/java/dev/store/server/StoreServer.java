@@ -13,6 +13,7 @@ import dev.store.server.edge.MemoryBudget;
 import dev.store.server.edge.MemoryUse;
 import dev.store.server.edge.NodeFigures;
 import dev.store.server.edge.NodeThreads;
+import dev.store.server.edge.ObservedDenials;
 import dev.store.server.edge.ReadPool;
 import dev.store.server.edge.Reads;
 import dev.store.server.edge.Reflection;
@@ -270,6 +271,7 @@ public final class StoreServer implements AutoCloseable {
         Quotas quotas = new Quotas(replica, reading, threads.background(), System::nanoTime);
         feed.follow(quotas);
         replica.guard(quotas::check);
+        ObservedDenials.connect(replica, gate);
         return new Core(
                 settings,
                 replica,

@@ -95,7 +95,7 @@ enum SeededBug {
             FaultGroup.KILL,
             raft(
                     "keyspace/SessionTable",
-                    "table.store(new Session(Rows.number(rows.key()), row.number(), row.number(), row.number()));",
+                    "table.store(table.decodeSession(Rows.number(rows.key()), row));",
                     "row.number();")),
     /** A member that starts has forgotten all leases. */
     LEASES_FORGOTTEN_AT_START(
@@ -170,9 +170,9 @@ enum SeededBug {
             WorkloadKind.ACCESS,
             FaultGroup.SLOW_NET,
             raft(
-                    "keyspace/BatchApplier",
-                    "if (stamp.featureLevel >= FeatureLevel.ACCESS) {",
-                    "if (command.getCredential() == 1) {")),
+                    "keyspace/AccessCheck",
+                    "if (featureLevel < FeatureLevel.ACCESS ||",
+                    "if (command.getCredential() != 1 ||")),
     /** That a key is unchanged is not looked at. */
     LOST_UPDATE(
             WorkloadKind.APPEND,

@@ -21,9 +21,10 @@ public record Demand(List<AccessAction> anyOf, AccessKind kind, String namespace
     private static final List<AccessAction> ANY = List.of(
             AccessAction.ACCESS_ACTION_WRITE, AccessAction.ACCESS_ACTION_READ, AccessAction.ACCESS_ACTION_MANAGE);
 
-    /** To see names. */
+    /** To read names. The permission to read a key applies to its {@linkplain ConsulKeys companion keys}. */
     public static Demand read(AccessKind kind, String namespace, NameSpan names) {
-        return new Demand(READ, kind, namespace, names);
+        return new Demand(
+                READ, kind, namespace, kind == AccessKind.ACCESS_KIND_KEYS ? ConsulKeys.governing(names) : names);
     }
 
     /** To change names. */

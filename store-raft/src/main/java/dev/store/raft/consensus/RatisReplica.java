@@ -23,6 +23,7 @@ import dev.store.raft.lease.LeaseState;
 import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
+import dev.store.raft.v1.Failure;
 import dev.store.raft.v1.KeepAliveReply;
 import dev.store.raft.v1.MembershipChange;
 import dev.store.raft.v1.TimeToLiveReply;
@@ -30,13 +31,16 @@ import dev.store.raft.watch.WatchHub;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A member of the replicated keyspace on Apache Ratis. */
 public final class RatisReplica implements Replica {
     private final ReplicaCore core;
+    private volatile BiConsumer<Command, Failure> observedDenials = (command, denial) -> {};
     private final Duration patience;
     private final SharedKeepAlives keepAlives;
     private final MemberCalls served;
@@ -105,6 +109,11 @@ public final class RatisReplica implements Replica {
     }
 
     @Override
+    public void onObservedDenial(BiConsumer<Command, Failure> listener) {
+        observedDenials = listener;
+    }
+
+    @Override
     public void trace(TracedChanges observer) {
         core.proposer().trace(observer);
     }
@@ -118,7 +127,12 @@ public final class RatisReplica implements Replica {
     private CompletableFuture<CommandResult> passed(Command command, Duration atMost) {
         return core.leader()
                 .call(shorter(patience, atMost), member -> member.propose(command))
-                .thenCompose(result -> readYourWrites.await(command, result));
+                .thenCompose(result -> {
+                    if (result.hasObservedDenial()) {
+                        observedDenials.accept(command, result.getObservedDenial());
+                    }
+                    return readYourWrites.await(command, result);
+                });
     }
 
     @Override
@@ -173,6 +187,11 @@ public final class RatisReplica implements Replica {
     @Override
     public List<LeaseState> leases() {
         return core.holder().with(Keyspace::leases);
+    }
+
+    @Override
+    public Optional<LeaseState> lease(long leaseId) {
+        return core.holder().with(keyspace -> keyspace.lease(leaseId));
     }
 
     @Override

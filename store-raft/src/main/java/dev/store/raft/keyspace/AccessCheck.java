@@ -3,54 +3,104 @@ package dev.store.raft.keyspace;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.api.text.PrintableText;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.AccessMode;
 import dev.store.raft.access.AccessTable;
+import dev.store.raft.access.ConsulKeys;
 import dev.store.raft.access.Demand;
+import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.Owner;
 import dev.store.raft.access.Rights;
 import dev.store.raft.lease.LeaseState;
 import dev.store.raft.v1.Command;
-import dev.store.raft.v1.GrantLease;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a command may be applied, by the rights at its place in the log: whoever lost a right before changes nothing
- * with a command that was sent earlier.
+ * Authorizes a command against the permissions at its position in the log. A caller that has lost a permission therefore changes nothing
+ * with a command that it sent earlier.
  */
 final class AccessCheck {
     private static final Demand MANAGE_CLUSTER =
             Demand.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE);
+    private static final NameSpan SESSIONS = NameSpan.prefix(ConsulKeys.SESSIONS);
 
     private final LeaseTable leases;
     private final Function<LeaseState, List<ByteString>> keysOn;
+    private final RecordSource records;
     private final LeaseTrust trust;
     private final long nowMs;
+    private final int featureLevel;
 
     /**
      * @param keysOn the keys on a lease, with the changes of the entry so far
+     * @param records all records, with the changes of the entry so far
      * @param nowMs time of the entry
      */
-    AccessCheck(LeaseTable leases, Function<LeaseState, List<ByteString>> keysOn, LeaseTrust trust, long nowMs) {
+    AccessCheck(
+            LeaseTable leases,
+            Function<LeaseState, List<ByteString>> keysOn,
+            RecordSource records,
+            LeaseTrust trust,
+            long nowMs,
+            int featureLevel) {
         this.leases = leases;
         this.keysOn = keysOn;
+        this.records = records;
         this.trust = trust;
         this.nowMs = nowMs;
+        this.featureLevel = featureLevel;
     }
 
-    /** Fails unless a command is allowed. */
-    void demand(AccessTable table, Command command, Scope scope) {
-        String principal = command.getPrincipal();
-        if (table.mode() != AccessMode.ACCESS_MODE_ENFORCE) {
-            return;
+    /**
+     * Whether a principal becomes the owner of what it creates. Members' jobs do not. An anonymous caller does only while access control
+     * is enforced: before that, it is usually a program that is about to get a token.
+     */
+    static boolean canOwn(String principal, AccessTable table) {
+        return principal.isEmpty()
+                ? table.mode() == AccessMode.ACCESS_MODE_ENFORCE
+                : !principal.startsWith(AccessTable.SYSTEM_PREFIX);
+    }
+
+    /** The owner of the leases that a command grants; null if they get none. */
+    @Nullable
+    Owner owner(AccessTable table, Command command) {
+        return hasOwners() && canOwn(command.getPrincipal(), table)
+                ? Owner.of(command.getPrincipal(), rights(table, command))
+                : null;
+    }
+
+    /**
+     * Fails if access control is enforced and the command is not allowed.
+     *
+     * @return in observe mode, the error that enforcement would have caused; otherwise null
+     */
+    @Nullable
+    StoreException check(AccessTable table, Command command, Scope scope) {
+        boolean enforced = table.mode() == AccessMode.ACCESS_MODE_ENFORCE;
+        if (featureLevel < FeatureLevel.ACCESS || (!enforced && table.mode() != AccessMode.ACCESS_MODE_OBSERVE)) {
+            return null;
         }
-        if (principal.startsWith(AccessTable.SYSTEM_PREFIX)) {
+        if (command.getPrincipal().startsWith(AccessTable.SYSTEM_PREFIX)) {
             forgetWhoAttached(command, scope);
-            return;
+            return null;
         }
+        try {
+            demand(table, command, scope);
+            return null;
+        } catch (StoreException e) {
+            if (enforced) {
+                throw e;
+            }
+            forgetWhoAttached(command, scope);
+            return e;
+        }
+    }
+
+    private void demand(AccessTable table, Command command, Scope scope) {
+        String principal = command.getPrincipal();
         long credential = command.getCredential();
         if (credential != 0 && !table.credentials().isValid(credential, principal, nowMs)) {
             throw new StoreException(
@@ -58,10 +108,10 @@ final class AccessCheck {
                     "the token of \"" + principal
                             + "\" was revoked or has expired (expected: a valid one; log in again)");
         }
-        Rights rights = table.rights(principal);
-        Asked asked = new Asked(table, principal, rights);
-        CommandDemands demands = new CommandDemands(scope, asked);
-        for (GrantLease ignored : command.getGrantsList()) {
+        Rights rights = rights(table, command);
+        Asked asked = new Asked(table, command, scope, rights);
+        CommandDemands demands = new CommandDemands(scope, asked, featureLevel);
+        if (command.getGrantsCount() > 0) {
             rights.demandLeases(scope.namespace());
         }
         switch (command.getKindCase()) {
@@ -70,29 +120,38 @@ final class AccessCheck {
             case TXN -> demands.txn(command.getTxn());
             case COMPACT -> rights.demand(MANAGE_CLUSTER);
             case GRANT_LEASE, RENEW_LEASES -> rights.demandLeases(scope.namespace());
-            case REVOKE_LEASE -> asked.end(command.getRevokeLease().getLeaseId());
+            case REVOKE_LEASE -> asked.revoke(command.getRevokeLease().getLeaseId());
             case CHECKPOINT_LEASES, EXPIRE_LEASES ->
                 throw new StoreException(
                         ErrorCode.PERMISSION_DENIED,
                         "only members say how long leases live (expected: another request)");
             case KIND_NOT_SET -> {}
         }
-        command.getRevokesList().forEach(asked::end);
+        command.getRevokesList().forEach(asked::release);
     }
 
-    /** A member's job may attach what others may not change: members that remember more must not decide otherwise. */
+    private Rights rights(AccessTable table, Command command) {
+        return table.rights(command.getPrincipal(), hasOwners() ? command.getRolesList() : List.of());
+    }
+
+    private boolean hasOwners() {
+        return featureLevel >= FeatureLevel.OWNERSHIP;
+    }
+
+    /** A command that is applied without passing the check may attach keys that the remembered caller cannot change. */
     private void forgetWhoAttached(Command command, Scope scope) {
-        CommandDemands demands = new CommandDemands(scope, new CommandDemands.Judge() {
+        CommandDemands.Judge forgetting = new CommandDemands.Judge() {
             @Override
             public void demand(Demand demand) {
-                // Members may do everything.
+                // The command is applied in any case.
             }
 
             @Override
-            public void attach(long leaseId) {
+            public void attach(long leaseId, ByteString key) {
                 trust.unknown(leaseId);
             }
-        });
+        };
+        CommandDemands demands = new CommandDemands(scope, forgetting, featureLevel);
         if (command.hasPut()) {
             demands.put(command.getPut());
         } else if (command.hasTxn()) {
@@ -100,16 +159,20 @@ final class AccessCheck {
         }
     }
 
-    /** What one command asks for. */
+    /** Checks the parts of one command. */
     private final class Asked implements CommandDemands.Judge {
         private final AccessTable table;
-        private final String principal;
+        private final Command command;
+        private final Scope scope;
         private final Rights rights;
+        private final LeaseAccess access;
 
-        Asked(AccessTable table, String principal, Rights rights) {
+        Asked(AccessTable table, Command command, Scope scope, Rights rights) {
             this.table = table;
-            this.principal = principal;
+            this.command = command;
+            this.scope = scope;
             this.rights = rights;
+            this.access = new LeaseAccess(table, command.getPrincipal(), rights, featureLevel);
         }
 
         @Override
@@ -117,52 +180,67 @@ final class AccessCheck {
             rights.demand(demand);
         }
 
-        /** Its keys would end together with those that are there: who may not change these could keep others from ending them. */
+        /** Every team that uses Consul's locks may write session keys, but only those of its own sessions. */
         @Override
-        public void attach(long leaseId) {
-            LeaseState lease = leases.get(leaseId);
+        public void change(NameSpan keys) {
+            if (!hasOwners()
+                    || !keys.overlaps(SESSIONS)
+                    || rights.allows(Demand.write(AccessKind.ACCESS_KIND_KEYS, scope.namespace(), NameSpan.ALL))) {
+                return;
+            }
+            ByteString first = SESSIONS.contains(keys.from()) ? keys.from() : SESSIONS.from();
+            KeyRange rest = new KeyRange(scope.key(first), KeyRange.successor(scope.key(ConsulKeys.SESSIONS)));
+            try (KeyspaceView.KeyCursor cursor = records.cursor(rest, false)) {
+                while (cursor.next() && keys.contains(ScopedKey.key(cursor.scopedKey()))) {
+                    LeaseState lease = leases.get(cursor.keyRecord().leaseId());
+                    if (lease != null && access.isForeign(lease)) {
+                        throw access.foreign(lease);
+                    }
+                }
+            }
+        }
+
+        /** A key that the other users of a lease may not change would keep them from revoking it. */
+        @Override
+        public void attach(long leaseId, ByteString key) {
+            LeaseState lease = find(leaseId);
             if (lease == null) {
                 // The command may grant it, under a number that an earlier lease had.
                 trust.unknown(leaseId);
-            } else if (!trust.isLast(leaseId, principal, table)) {
-                end(leaseId);
-                trust.attaches(leaseId, principal);
-            }
-        }
-
-        /** Ends a lease, and so all keys on it. */
-        void end(long leaseId) {
-            LeaseState lease = leases.get(leaseId);
-            if (lease == null) {
                 return;
             }
-            rights.demandLeases(lease.namespace());
-            OnLease onLease = new OnLease(leaseId, principal, rights);
-            for (ByteString key : keysOn.apply(lease)) {
-                CommandDemands.end(key, onLease);
+            String caller = command.getRolesCount() == 0
+                    ? command.getPrincipal()
+                    : command.getPrincipal() + "\0" + String.join("\0", command.getRolesList());
+            if (!trust.isLast(leaseId, caller, table)) {
+                access.demandUse(lease, keysOn.apply(lease));
+                trust.attaches(leaseId, caller);
             }
+            access.demandAttachment(lease, scope.key(key));
         }
-    }
 
-    /**
-     * Judges what ends with a lease. Whoever may not change it may perhaps not know of it either, so that nobody is told what it is.
-     */
-    private record OnLease(long leaseId, String principal, Rights rights) implements CommandDemands.Judge {
-        @Override
-        public void demand(Demand demand) {
-            if (!rights.allows(demand)) {
-                String who = principal.isEmpty() ? "an anonymous caller" : PrintableText.of(principal);
-                throw new StoreException(
-                        ErrorCode.PERMISSION_DENIED,
-                        who + " may not change all that is on lease " + leaseId + " (expected: a lease of its own)",
-                        Map.of("principal", principal.isEmpty() ? AccessTable.ANONYMOUS : principal),
-                        null);
+        void revoke(long leaseId) {
+            LeaseState lease = find(leaseId);
+            if (lease != null) {
+                access.demandRevocation(lease, keysOn.apply(lease));
             }
         }
 
-        @Override
-        public void attach(long other) {
-            // Nothing is attached where something ends.
+        /**
+         * A service revokes the lease of a record that it replaces or deletes, such as an instance. The permission on the record decides,
+         * whoever registered it.
+         */
+        void release(long leaseId) {
+            LeaseState lease = find(leaseId);
+            if (lease != null) {
+                access.demandKeys(lease, keysOn.apply(lease));
+            }
+        }
+
+        /** A lease of another namespace counts as missing, so that no error names that namespace. The command cannot touch it. */
+        private @Nullable LeaseState find(long leaseId) {
+            LeaseState lease = leases.get(leaseId);
+            return lease == null || (hasOwners() && !lease.namespace().equals(scope.namespace())) ? null : lease;
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.store.raft.keyspace;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.raft.access.Owner;
 import dev.store.raft.lease.LeaseState;
 import dev.store.raft.storage.OrderedReader;
 import dev.store.raft.storage.WriteImage;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the commands of one log entry: each sees the effects of those before it, and all effects end up in one image.
@@ -79,7 +81,8 @@ final class BatchApplier {
         this.leaseTimeMs = before.leaseTimeMs();
         this.revision = before.revision();
         this.compactRevision = before.compactRevision();
-        this.rights = new AccessCheck(leases, this::attachedKeys, access.trust(), wallTimeMs);
+        this.rights =
+                new AccessCheck(leases, this::attachedKeys, records, access.trust(), wallTimeMs, stamp.featureLevel);
     }
 
     List<CommandResult> apply(List<Command> commands) {
@@ -135,18 +138,38 @@ final class BatchApplier {
         return term == 0 || term == position.term();
     }
 
+    /** The owner of the leases that a command grants; null if they get none. */
+    @Nullable
+    Owner owner(Command command) {
+        return rights.owner(access.table(), command);
+    }
+
     private CommandResult apply(Command command) {
+        StoreException observed;
         try {
             // First, as a kept answer is as good as a new one for who may not have it.
-            if (stamp.featureLevel >= FeatureLevel.ACCESS) {
-                rights.demand(access.table(), command, scope(command));
-            }
-            if (!command.hasOperation()) {
-                return applyNew(command);
-            }
-            CommandResult before = sessions.answer(command.getOperation(), reader);
-            if (before != null) {
-                return before;
+            observed = rights.check(access.table(), command, scope(command));
+        } catch (StoreException e) {
+            return failure(e);
+        }
+        CommandResult result = command.hasOperation() ? applyOnce(command) : applyNew(command);
+        // Added after the result was stored, so that observing leaves no trace in the replicated state.
+        return observed == null
+                ? result
+                : result.toBuilder()
+                        .setObservedDenial(failure(observed).getFailure())
+                        .build();
+    }
+
+    private CommandResult applyOnce(Command command) {
+        OperationClaim claim;
+        try {
+            claim = stamp.featureLevel >= FeatureLevel.OWNERSHIP
+                    ? OperationClaim.of(command, access.table(), sessions)
+                    : new OperationClaim(command.getOperation(), null);
+            CommandResult kept = sessions.answer(claim.operation(), reader);
+            if (kept != null) {
+                return kept;
             }
         } catch (StoreException e) {
             return failure(e);
@@ -156,7 +179,7 @@ final class BatchApplier {
         if ((command.getForgetWithoutEffect() && revision == before) || isCrowded(result)) {
             return result;
         }
-        sessions.keep(command.getOperation(), result, leaseTimeMs, image, !budget.isBounded());
+        sessions.keep(claim, result, leaseTimeMs, image, !budget.isBounded());
         return result;
     }
 
@@ -172,7 +195,7 @@ final class BatchApplier {
         boolean effective = false;
         try {
             for (GrantLease grant : command.getGrantsList()) {
-                leaseCommands.grant(grant, scope.namespace());
+                leaseCommands.grant(grant, scope.namespace(), owner(command));
                 granted.add(grant.getLeaseId());
             }
             Mutation mutation = mutation(scope, command.getPrincipal());

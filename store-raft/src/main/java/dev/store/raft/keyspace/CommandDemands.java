@@ -10,27 +10,38 @@ import dev.store.api.v1.LockGuard;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
+import dev.store.raft.access.ConsulKeys;
 import dev.store.raft.access.Demand;
 import dev.store.raft.access.NameSpan;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells which rights changes need: each operation for itself, those of both branches of a transaction, its compares, and the
  * values that it returns. Whoever may not do one of them learns nothing of the others.
  */
 final class CommandDemands {
+    private static final List<AccessAction> READ = List.of(AccessAction.ACCESS_ACTION_READ);
+    private static final List<AccessAction> READ_OR_WRITE =
+            List.of(AccessAction.ACCESS_ACTION_READ, AccessAction.ACCESS_ACTION_WRITE);
+
     private final Scope scope;
     private final Judge judge;
+    private final int featureLevel;
 
     /** Is told what is needed, and fails if it is not there. */
     interface Judge {
         void demand(Demand demand);
 
-        /** Somebody wants keys to end with a lease. */
-        void attach(long leaseId);
+        /** The command attaches a key, relative to its scope, to a lease. */
+        void attach(long leaseId, ByteString key);
+
+        /** The command puts or deletes these keys of users; the permission to write them has been demanded. */
+        default void change(NameSpan keys) {}
     }
 
-    CommandDemands(Scope scope, Judge judge) {
+    CommandDemands(Scope scope, Judge judge, int featureLevel) {
+        this.featureLevel = featureLevel;
         this.scope = scope;
         this.judge = judge;
     }
@@ -49,7 +60,7 @@ final class CommandDemands {
             read(NameSpan.of(put.getKey()));
         }
         if (put.getLeaseId() != 0) {
-            judge.attach(put.getLeaseId());
+            judge.attach(put.getLeaseId(), put.getKey());
         }
     }
 
@@ -64,9 +75,7 @@ final class CommandDemands {
     void txn(Txn txn) {
         locks(txn.getRequiredLocksList());
         if (isOfUsers()) {
-            for (Compare compare : txn.getComparesList()) {
-                read(NameSpan.of(compare.getKeys()));
-            }
+            txn.getComparesList().forEach(this::compare);
         }
         txn.getThenList().forEach(operation -> operation(operation, txn.getComparesList()));
         txn.getOtherwiseList().forEach(operation -> operation(operation, List.of()));
@@ -96,34 +105,56 @@ final class CommandDemands {
                         && compare.getKeys().getKey().equals(key));
     }
 
-    /** The keys on a lease that somebody ends. */
-    static void end(ByteString scopedKey, Judge judge) {
+    /** The permission that deleting a scoped key requires; null if it requires none. */
+    static @Nullable Demand toChange(ByteString scopedKey, int featureLevel) {
         Scope scope = new Scope(ScopedKey.namespace(scopedKey), ScopedKey.area(scopedKey));
-        new CommandDemands(scope, judge)
-                .change(
-                        KeySelector.newBuilder()
-                                .setKey(ScopedKey.key(scopedKey))
-                                .build(),
-                        false);
+        KeySelector key =
+                KeySelector.newBuilder().setKey(ScopedKey.key(scopedKey)).build();
+        return toChange(scope, key, false, featureLevel);
+    }
+
+    private static @Nullable Demand toChange(Scope scope, KeySelector keys, boolean rulesStay, int featureLevel) {
+        if (scope.area() == ScopedKey.USER_AREA) {
+            return Demand.write(
+                    AccessKind.ACCESS_KIND_KEYS, scope.namespace(), governing(NameSpan.of(keys), featureLevel));
+        }
+        RecordResource records = RecordResource.of(keys);
+        if (records == null) {
+            return null;
+        }
+        AccessAction action =
+                records.rules() && !rulesStay ? AccessAction.ACCESS_ACTION_MANAGE : AccessAction.ACCESS_ACTION_WRITE;
+        return new Demand(List.of(action), records.kind(), scope.namespace(), records.names());
     }
 
     /** @param rulesStay whether a record that says how something is kept says the same afterwards, or nothing */
     private void change(KeySelector keys, boolean rulesStay) {
-        if (isOfUsers()) {
-            judge.demand(Demand.write(AccessKind.ACCESS_KIND_KEYS, scope.namespace(), NameSpan.of(keys)));
-            return;
+        Demand demand = toChange(scope, keys, rulesStay, featureLevel);
+        if (demand != null) {
+            judge.demand(demand);
         }
-        RecordResource records = RecordResource.of(keys);
-        if (records != null) {
-            AccessAction action = records.rules() && !rulesStay
-                    ? AccessAction.ACCESS_ACTION_MANAGE
-                    : AccessAction.ACCESS_ACTION_WRITE;
-            judge.demand(new Demand(List.of(action), records.kind(), scope.namespace(), records.names()));
+        if (isOfUsers()) {
+            judge.change(NameSpan.of(keys));
+        }
+    }
+
+    /** A Consul put must check whether its key is locked, so a writer may compare the existence and revision of companion keys. */
+    private void compare(Compare compare) {
+        NameSpan names = NameSpan.of(compare.getKeys());
+        NameSpan governing = governing(names, featureLevel);
+        if (!governing.equals(names) && (compare.hasExists() || compare.hasModRevision())) {
+            judge.demand(new Demand(READ_OR_WRITE, AccessKind.ACCESS_KIND_KEYS, scope.namespace(), governing));
+        } else {
+            read(names);
         }
     }
 
     private void read(NameSpan names) {
-        judge.demand(Demand.read(AccessKind.ACCESS_KIND_KEYS, scope.namespace(), names));
+        judge.demand(new Demand(READ, AccessKind.ACCESS_KIND_KEYS, scope.namespace(), governing(names, featureLevel)));
+    }
+
+    private static NameSpan governing(NameSpan names, int featureLevel) {
+        return featureLevel >= FeatureLevel.OWNERSHIP ? ConsulKeys.governing(names) : names;
     }
 
     private void locks(List<LockGuard> locks) {

@@ -3,6 +3,7 @@ package dev.store.raft.keyspace;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.raft.access.Owner;
 import dev.store.raft.lease.LeaseState;
 import dev.store.raft.storage.WriteImage;
 import dev.store.raft.v1.CheckpointLeases;
@@ -18,6 +19,7 @@ import dev.store.raft.v1.RevokeLeaseResult;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Applies the commands that are about leases. */
 final class LeaseCommands {
@@ -39,7 +41,7 @@ final class LeaseCommands {
 
     void apply(Command command, String namespace, CommandResult.Builder result) {
         switch (command.getKindCase()) {
-            case GRANT_LEASE -> result.setGrantLease(grant(command.getGrantLease(), namespace));
+            case GRANT_LEASE -> result.setGrantLease(grant(command.getGrantLease(), namespace, batch.owner(command)));
             case REVOKE_LEASE ->
                 result.setRevokeLease(revoke(
                         leases.require(command.getRevokeLease().getLeaseId(), namespace), command.getPrincipal()));
@@ -82,7 +84,7 @@ final class LeaseCommands {
         changed.remove(id);
     }
 
-    GrantLeaseResult grant(GrantLease grant, String namespace) {
+    GrantLeaseResult grant(GrantLease grant, String namespace, @Nullable Owner owner) {
         long id = grant.getLeaseId();
         Requests.grant(grant.getTtlMs(), id);
         Requests.leaseId(id);
@@ -96,7 +98,16 @@ final class LeaseCommands {
         // on.
         boolean keptAlive = grant.getTtlMs() <= LeaseState.SHORT_TTL_MS || !batch.isStampedInTerm();
         long deadlineMs = batch.leaseTimeMs() + grant.getTtlMs();
-        put(new LeaseState(id, namespace, grant.getTtlMs(), batch.wallTimeMs(), deadlineMs, nextEpoch(), keptAlive, 0));
+        put(new LeaseState(
+                id,
+                namespace,
+                grant.getTtlMs(),
+                batch.wallTimeMs(),
+                deadlineMs,
+                nextEpoch(),
+                keptAlive,
+                0,
+                leases.intern(owner)));
         return GrantLeaseResult.newBuilder()
                 .setLeaseId(id)
                 .setTtlMs(grant.getTtlMs())
@@ -222,6 +233,7 @@ final class LeaseCommands {
                 deadlineMs,
                 nextEpoch(),
                 keptAlive,
-                lease.attachedKeys());
+                lease.attachedKeys(),
+                lease.owner());
     }
 }

@@ -3,6 +3,7 @@ package dev.store.raft.keyspace;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.raft.access.Owner;
 import dev.store.raft.lease.LeaseState;
 import dev.store.raft.storage.OrderedReader;
 import dev.store.raft.storage.RowCursor;
@@ -18,12 +19,14 @@ final class LeaseTable {
     /** The map would count them one by one. */
     private int size;
 
+    private final OwnerRows owners = new OwnerRows();
+
     /** Reads the leases and counts their keys. */
     static LeaseTable load(OrderedReader reader) {
         LeaseTable table = new LeaseTable();
         try (RowCursor rows = reader.cursor(Rows.table('l'), Rows.table('m'))) {
             for (boolean valid = rows.first(); valid; valid = rows.next()) {
-                LeaseState lease = decode(Rows.idOfLease(rows.key()), rows.value());
+                LeaseState lease = table.decode(Rows.idOfLease(rows.key()), rows.value());
                 table.leases.put(lease.id(), lease);
                 table.size++;
             }
@@ -48,6 +51,12 @@ final class LeaseTable {
             throw notFound(leaseId);
         }
         return lease;
+    }
+
+    /** An owner that is equal to the given one, and shared with its other leases. */
+    @Nullable
+    Owner intern(@Nullable Owner owner) {
+        return owner == null ? null : owners.intern(owner);
     }
 
     List<LeaseState> all() {
@@ -80,7 +89,8 @@ final class LeaseTable {
                         lease.deadlineMs(),
                         lease.epoch(),
                         lease.keptAlive(),
-                        lease.attachedKeys() + change));
+                        lease.attachedKeys() + change,
+                        lease.owner()));
     }
 
     /** Scoped keys attached to a lease as the reader shows them. */
@@ -101,23 +111,24 @@ final class LeaseTable {
     }
 
     private static byte[] encode(LeaseState lease) {
-        return new RowWriter(64)
+        RowWriter row = new RowWriter(64)
                 .tag(lease.keptAlive() ? 1 : 0)
                 .number(lease.ttlMs())
                 .number(lease.grantedAtMs())
                 .number(lease.deadlineMs())
                 .number(lease.epoch())
-                .text(lease.namespace())
-                .done();
+                .text(lease.namespace());
+        return OwnerRows.append(row, lease.owner()).done();
     }
 
-    private static LeaseState decode(long id, byte[] row) {
+    private LeaseState decode(long id, byte[] row) {
         RowReader reader = new RowReader(row);
         boolean keptAlive = reader.tag() == 1;
         long ttlMs = reader.number();
         long grantedAtMs = reader.number();
         long deadlineMs = reader.number();
         long epoch = reader.number();
-        return new LeaseState(id, reader.text(), ttlMs, grantedAtMs, deadlineMs, epoch, keptAlive, 0);
+        String namespace = reader.text();
+        return new LeaseState(id, namespace, ttlMs, grantedAtMs, deadlineMs, epoch, keptAlive, 0, owners.read(reader));
     }
 }

@@ -40,16 +40,19 @@ public final class RequestRights {
     }
 
     private static CommandDemands demands(Rights rights, String namespace) {
-        return new CommandDemands(Scope.user(namespace), new CommandDemands.Judge() {
-            @Override
-            public void demand(Demand demand) {
-                rights.demand(demand);
-            }
+        return new CommandDemands(
+                Scope.user(namespace),
+                new CommandDemands.Judge() {
+                    @Override
+                    public void demand(Demand demand) {
+                        rights.demand(demand);
+                    }
 
-            @Override
-            public void attach(long leaseId) {
-                // Only the apply thread knows what is on it.
-            }
-        });
+                    @Override
+                    public void attach(long leaseId, ByteString key) {
+                        // Only the apply thread knows what is on it.
+                    }
+                },
+                FeatureLevel.NEWEST);
     }
 }

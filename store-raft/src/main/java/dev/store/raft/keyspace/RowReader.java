@@ -13,6 +13,10 @@ final class RowReader {
         this.bytes = bytes;
     }
 
+    boolean hasMore() {
+        return at < bytes.length;
+    }
+
     int tag() {
         return bytes[at++];
     }

@@ -6,6 +6,7 @@ import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.OperationId;
+import dev.store.raft.access.Owner;
 import dev.store.raft.storage.OrderedReader;
 import dev.store.raft.storage.RowCursor;
 import dev.store.raft.storage.WriteImage;
@@ -34,6 +35,7 @@ final class SessionTable {
     private static final byte KEPT = 0;
     private static final byte TOO_LARGE_TO_KEEP = 1;
 
+    private final OwnerRows owners = new OwnerRows();
     private final TreeMap<Long, Session> sessions = new TreeMap<>();
     private final TreeSet<Session> byUse =
             new TreeSet<>(Comparator.comparingLong(Session::usedMinute).thenComparingLong(Session::clientId));
@@ -50,18 +52,39 @@ final class SessionTable {
      * @param floor operations below this number are answered and forgotten
      * @param highest greatest sequence number seen
      * @param usedMinute minute, by the replicated clock, of the last operation
+     * @param owner the caller that the client id belongs to; null if it has no owner
      */
-    private record Session(long clientId, long floor, long highest, long usedMinute) {}
+    private record Session(
+            long clientId,
+            long floor,
+            long highest,
+            long usedMinute,
+            @Nullable Owner owner) {}
 
     static SessionTable load(OrderedReader reader) {
         SessionTable table = new SessionTable();
         try (RowCursor rows = reader.cursor(Rows.table('s'), Rows.table('t'))) {
             for (boolean valid = rows.first(); valid; valid = rows.next()) {
                 RowReader row = new RowReader(rows.value());
-                table.store(new Session(Rows.number(rows.key()), row.number(), row.number(), row.number()));
+                table.store(table.decodeSession(Rows.number(rows.key()), row));
             }
         }
         return table;
+    }
+
+    private Session decodeSession(long clientId, RowReader row) {
+        return new Session(clientId, row.number(), row.number(), row.number(), owners.read(row));
+    }
+
+    boolean contains(long clientId) {
+        return sessions.containsKey(clientId);
+    }
+
+    /** The owner of a client id; null if the id is unknown or has no owner. */
+    @Nullable
+    Owner owner(long clientId) {
+        Session session = sessions.get(clientId);
+        return session == null ? null : session.owner;
     }
 
     int size() {
@@ -111,9 +134,10 @@ final class SessionTable {
      *
      * @param comparesTexts whether the text of an error is a part of what members compare, see {@link FeatureLevel}
      */
-    void keep(OperationId operation, CommandResult answer, long clockMs, WriteImage image, boolean comparesTexts) {
+    void keep(OperationClaim claim, CommandResult answer, long clockMs, WriteImage image, boolean comparesTexts) {
+        OperationId operation = claim.operation();
         long client = operation.getClientId();
-        Session before = sessions.getOrDefault(client, new Session(client, 1, 0, 0));
+        Session before = sessions.getOrDefault(client, new Session(client, 1, 0, 0, null));
         long highest = Math.max(before.highest, operation.getSequence());
         long floor = Math.max(
                 before.floor, Math.max(operation.getAcknowledgedBelow(), highest - Limits.OPERATIONS_PER_CLIENT + 1));
@@ -133,7 +157,9 @@ final class SessionTable {
                 image.put(row, encoded);
             }
         }
-        store(new Session(client, floor, highest, clockMs / 60_000));
+        Owner owner = claim.owner();
+        store(new Session(
+                client, floor, highest, clockMs / 60_000, owner == null ? before.owner : owners.intern(owner)));
         changedOfBatch.add(client);
     }
 
@@ -141,13 +167,11 @@ final class SessionTable {
     void endBatch(long clockMs, WriteImage image) {
         for (long client : changedOfBatch) {
             Session session = java.util.Objects.requireNonNull(sessions.get(client));
-            image.put(
-                    Rows.session(client),
-                    new RowWriter(24)
-                            .number(session.floor)
-                            .number(session.highest)
-                            .number(session.usedMinute)
-                            .done());
+            RowWriter row = new RowWriter(24)
+                    .number(session.floor)
+                    .number(session.highest)
+                    .number(session.usedMinute);
+            image.put(Rows.session(client), OwnerRows.append(row, session.owner).done());
         }
         changedOfBatch.clear();
         answersOfBatch.clear();

@@ -1,6 +1,8 @@
 package dev.store.raft.lease;
 
+import dev.store.raft.access.Owner;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What is replicated of a lease.
@@ -15,6 +17,7 @@ import java.util.Objects;
  * @param keptAlive the owner has kept it alive since the deadline was written down: the deadline is then not the truth,
  *     and a new leader gives the lease its full time to live from the moment it starts to lead
  * @param attachedKeys how many keys are attached
+ * @param owner the caller that granted the lease; null if it has no owner
  */
 public record LeaseState(
         long id,
@@ -24,7 +27,8 @@ public record LeaseState(
         long deadlineMs,
         long epoch,
         boolean keptAlive,
-        int attachedKeys) {
+        int attachedKeys,
+        @Nullable Owner owner) {
 
     /** Leases up to this time to live count as kept alive from the grant on: no log entry for their first keepalive. */
     public static final long SHORT_TTL_MS = 10_000;

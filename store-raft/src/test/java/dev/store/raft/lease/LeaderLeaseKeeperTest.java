@@ -106,9 +106,9 @@ class LeaderLeaseKeeperTest {
 
     @Test
     void aNewLeaderGivesWhatIsLeftOfAWrittenDeadlineAndTheFullTimeToWhatWasKeptAlive() {
-        LeaseState written = new LeaseState(1, "default", 60_000, 0, 100_000, 3, false, 0);
-        LeaseState kept = new LeaseState(2, "default", 60_000, 0, 100_000, 3, true, 0);
-        LeaseState shortOne = new LeaseState(3, "default", 5_000, 0, 71_000, 3, true, 0);
+        LeaseState written = new LeaseState(1, "default", 60_000, 0, 100_000, 3, false, 0, null);
+        LeaseState kept = new LeaseState(2, "default", 60_000, 0, 100_000, 3, true, 0, null);
+        LeaseState shortOne = new LeaseState(3, "default", 5_000, 0, 71_000, 3, true, 0, null);
         keeper.lead(TERM, 70_000, List.of(written, kept, shortOne));
 
         assertThat(keeper.remainingMs(1)).isEqualTo(30_000);
@@ -285,7 +285,7 @@ class LeaderLeaseKeeperTest {
     void leasesWithManyKeysEndAFewAtATime() {
         List<LeaseState> leases = new ArrayList<>();
         for (int id = 1; id <= 10; id++) {
-            leases.add(new LeaseState(id, "default", 5_000, 0, 5_000, id, true, 6_000));
+            leases.add(new LeaseState(id, "default", 5_000, 0, 5_000, id, true, 6_000, null));
         }
         keeper.lead(TERM, 0, leases);
         pass(5_000);
@@ -308,8 +308,8 @@ class LeaderLeaseKeeperTest {
                 TERM,
                 0,
                 List.of(
-                        new LeaseState(1, "default", 5_000, 0, 5_000, 1, true, 10_000),
-                        new LeaseState(2, "default", 5_000, 0, 5_000, 2, true, 10_000)));
+                        new LeaseState(1, "default", 5_000, 0, 5_000, 1, true, 10_000, null),
+                        new LeaseState(2, "default", 5_000, 0, 5_000, 2, true, 10_000, null)));
         pass(5_000);
         List<Command> first = keeper.due();
         assertThat(first).hasSize(1);

@@ -43,7 +43,8 @@ final class LeaseTable {
                             leaseTimeMs + ttl,
                             ++changes,
                             ttl <= LeaseState.SHORT_TTL_MS,
-                            0),
+                            0,
+                            null),
                     keeper);
         } else if (command.hasRenewLeases()) {
             for (long id : command.getRenewLeases().getLeaseIdsList()) {
@@ -98,7 +99,8 @@ final class LeaseTable {
                 deadlineMs,
                 ++changes,
                 keptAlive,
-                lease.attachedKeys());
+                lease.attachedKeys(),
+                null);
     }
 
     private void put(LeaseState lease, LeaseKeeper keeper) {

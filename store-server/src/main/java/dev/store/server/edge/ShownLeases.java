@@ -4,18 +4,19 @@ import com.google.protobuf.ByteString;
 import dev.store.api.v1.AccessKind;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
+import dev.store.raft.access.AccessTable;
 import dev.store.raft.access.Demand;
 import dev.store.raft.access.NameSpan;
 import dev.store.raft.access.Rights;
-import dev.store.raft.keyspace.RequestRights;
+import dev.store.raft.keyspace.LeaseAccess;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.lease.LeaseState;
 import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a caller may know of leases: a lease holds keys, instances and locks of many. Who may not see all of those in the namespace
- * is told of leases only that hold something that he may see; the number of another one would let him stand in its way.
+ * The leases that a caller may see: its own, and those that hold a key, instance or lock that it may see. A caller that may see all keys,
+ * services and locks of a namespace sees all of its leases.
  */
 public final class ShownLeases {
     private static final List<AccessKind> HELD =
@@ -23,13 +24,14 @@ public final class ShownLeases {
 
     private final Replica replica;
     private final String namespace;
-    private final Rights rights;
+
+    private final LeaseAccess access;
     private final boolean all;
 
-    private ShownLeases(Replica replica, String namespace, Rights rights) {
+    private ShownLeases(Replica replica, Caller caller, AccessTable table, Rights rights) {
         this.replica = replica;
-        this.namespace = namespace;
-        this.rights = rights;
+        this.namespace = caller.namespace();
+        this.access = LeaseAccess.of(table, caller.principal(), rights);
         this.all = HELD.stream().allMatch(kind -> rights.allows(Demand.any(kind, namespace, NameSpan.ALL)));
     }
 
@@ -42,7 +44,19 @@ public final class ShownLeases {
 
     /** What a caller may know now. */
     public static ShownLeases to(Caller caller, Replica replica) {
-        return new ShownLeases(replica, caller.namespace(), replica.access().inForce(caller));
+        AccessTable table = replica.access();
+        return new ShownLeases(replica, caller, table, table.inForce(caller));
+    }
+
+    /** What a caller could see if access control were enforced. */
+    static ShownLeases ifEnforced(Caller caller, Replica replica) {
+        AccessTable table = replica.access();
+        return new ShownLeases(replica, caller, table, table.rights(caller));
+    }
+
+    /** Whether the caller may see a lease of its namespace. It may have to read files. */
+    public boolean isShown(LeaseState lease) {
+        return all || access.owns(lease) || on(lease).findAny().isPresent();
     }
 
     /** The leases of the caller's namespace with greater numbers than one, in order. */
@@ -52,19 +66,20 @@ public final class ShownLeases {
                 .filter(lease -> lease.namespace().equals(namespace));
         return all
                 ? leases.map(lease -> new Shown(lease, lease.attachedKeys()))
-                : leases.map(lease -> new Shown(lease, (int) on(lease.id()).count()))
-                        .filter(lease -> lease.attachedKeys() > 0);
+                : leases.map(lease -> new Shown(lease, (int) on(lease).count()))
+                        .filter(shown -> shown.attachedKeys() > 0 || access.owns(shown.lease()));
     }
 
     /** The keys on a lease; records of the faces are their own business. */
     public List<ByteString> keys(long leaseId) {
-        return on(leaseId)
+        return replica.lease(leaseId).stream()
+                .flatMap(this::on)
                 .filter(key -> ScopedKey.area(key) == ScopedKey.USER_AREA)
                 .map(ScopedKey::key)
                 .toList();
     }
 
-    private Stream<ByteString> on(long leaseId) {
-        return replica.leaseKeys(leaseId).stream().filter(key -> all || RequestRights.allowsToSee(rights, key));
+    private Stream<ByteString> on(LeaseState lease) {
+        return replica.leaseKeys(lease.id()).stream().filter(key -> all || access.maySee(lease, key));
     }
 }

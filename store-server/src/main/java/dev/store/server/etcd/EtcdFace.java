@@ -2,6 +2,7 @@ package dev.store.server.etcd;
 
 import dev.store.api.error.StoreException;
 import dev.store.raft.Replica;
+import dev.store.server.edge.LeaseGuard;
 import dev.store.server.etcd.json.EtcdJson;
 import dev.store.server.etcd.json.EtcdMetrics;
 import dev.store.server.face.Core;
@@ -39,7 +40,7 @@ public final class EtcdFace implements Face {
                 headers,
                 new Origin(replica, core.reads()),
                 core.threads().watches());
-        EtcdLeases leases = new EtcdLeases(parts);
+        EtcdLeases leases = new EtcdLeases(parts, new LeaseGuard(core.replica(), core.reads(), core.gate()));
         EtcdWatch watch = new EtcdWatch(
                 parts,
                 new WatchLimits(

@@ -11,6 +11,7 @@ import dev.store.raft.v1.KeepAliveReply;
 import dev.store.raft.v1.RevokeLease;
 import dev.store.raft.v1.TimeToLiveReply;
 import dev.store.server.edge.CallTime;
+import dev.store.server.edge.LeaseGuard;
 import dev.store.server.edge.Replies;
 import dev.store.server.edge.Rule;
 import dev.store.server.edge.ServiceMethods;
@@ -44,8 +45,10 @@ final class EtcdLeases implements BindableService {
     private static final SecureRandom IDS = new SecureRandom();
 
     private final EtcdParts parts;
+    private final LeaseGuard guard;
 
-    EtcdLeases(EtcdParts parts) {
+    EtcdLeases(EtcdParts parts, LeaseGuard guard) {
+        this.guard = guard;
         this.parts = parts;
     }
 
@@ -104,8 +107,8 @@ final class EtcdLeases implements BindableService {
             return CompletableFuture.completedFuture(
                     alive(request, parts.replica().info().revision(), 0));
         }
-        return parts.replica()
-                .keepAlive(caller.namespace(), List.of(request.getID()))
+        return guard.keepAlive(
+                        caller, LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName(), List.of(request.getID()))
                 .thenApply(reply -> renewed(request, reply));
     }
 
@@ -126,8 +129,7 @@ final class EtcdLeases implements BindableService {
             return CompletableFuture.completedFuture(
                     gone(request, parts.replica().info().revision()));
         }
-        return parts.replica()
-                .timeToLive(caller.namespace(), request.getID())
+        return guard.timeToLive(caller, LeaseGrpc.getLeaseTimeToLiveMethod().getFullMethodName(), request.getID())
                 .thenCompose(reply -> timeToLive(caller, request, reply));
     }
 

@@ -3,6 +3,7 @@ package dev.store.server.keys;
 import dev.store.api.Limits;
 import dev.store.api.error.StoreException;
 import dev.store.raft.Replica;
+import dev.store.server.edge.LeaseGuard;
 import dev.store.server.edge.MemoryUse;
 import dev.store.server.face.Core;
 import dev.store.server.face.Face;
@@ -36,7 +37,11 @@ public final class KeysFace implements Face {
         ports.grpc()
                 .add(new KvService(core.replica(), core.reads(), core.headers(), ranges))
                 .add(watches)
-                .add(new LeaseService(core.replica(), core.reads(), core.headers()));
+                .add(new LeaseService(
+                        core.replica(),
+                        core.reads(),
+                        core.headers(),
+                        new LeaseGuard(core.replica(), core.reads(), core.gate())));
     }
 
     @Override

@@ -30,6 +30,7 @@ import dev.store.raft.v1.RevokeLease;
 import dev.store.raft.v1.TimeToLiveReply;
 import dev.store.server.edge.CallTime;
 import dev.store.server.edge.Headers;
+import dev.store.server.edge.LeaseGuard;
 import dev.store.server.edge.Reads;
 import dev.store.server.edge.Replies;
 import dev.store.server.edge.Rule;
@@ -51,8 +52,10 @@ public final class LeaseService implements BindableService {
     private final Replica replica;
     private final Reads reads;
     private final Headers headers;
+    private final LeaseGuard guard;
 
-    public LeaseService(Replica replica, Reads reads, Headers headers) {
+    public LeaseService(Replica replica, Reads reads, Headers headers, LeaseGuard guard) {
+        this.guard = guard;
         this.replica = replica;
         this.reads = reads;
         this.headers = headers;
@@ -94,7 +97,8 @@ public final class LeaseService implements BindableService {
 
     private CompletableFuture<LeaseKeepAliveResponse> keepAlive(Caller caller, LeaseKeepAliveRequest request) {
         Requests.keepAlive(request.getLeaseIdsList());
-        return replica.keepAlive(caller.namespace(), request.getLeaseIdsList()).thenApply(this::renewed);
+        return guard.keepAlive(caller, LeaseGrpc.getKeepAliveMethod().getFullMethodName(), request.getLeaseIdsList())
+                .thenApply(this::renewed);
     }
 
     private LeaseKeepAliveResponse renewed(KeepAliveReply reply) {
@@ -125,7 +129,7 @@ public final class LeaseService implements BindableService {
 
     private CompletableFuture<LeaseTimeToLiveResponse> timeToLive(Caller caller, LeaseTimeToLiveRequest request) {
         Requests.leaseId(request.getLeaseId());
-        return replica.timeToLive(caller.namespace(), request.getLeaseId())
+        return guard.timeToLive(caller, LeaseGrpc.getTimeToLiveMethod().getFullMethodName(), request.getLeaseId())
                 .thenCompose(reply -> timeToLive(caller, request, reply));
     }
 

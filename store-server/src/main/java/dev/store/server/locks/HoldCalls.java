@@ -2,6 +2,7 @@ package dev.store.server.locks;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.KeyValue;
+import dev.store.api.v1.LocksGrpc;
 import dev.store.api.v1.ProclaimRequest;
 import dev.store.api.v1.ProclaimResponse;
 import dev.store.api.v1.ReadOptions;
@@ -84,8 +85,11 @@ final class HoldCalls {
             LockEntry entry = found.filter(held -> held.keyRecord().leaseId() == request.getLeaseId()
                             && held.waiter().getOwner().equals(owner))
                     .orElseThrow(() -> LockGuards.notHeld(id.name(), token, found));
-            return parts.replica()
-                    .keepAlive(id.namespace(), List.of(entry.keyRecord().leaseId()))
+            return parts.leases()
+                    .keepAlive(
+                            caller,
+                            LocksGrpc.getRenewLockMethod().getFullMethodName(),
+                            List.of(entry.keyRecord().leaseId()))
                     .thenApply(reply -> {
                         long ttlMs = reply.getLeases(0).getTtlMs();
                         if (ttlMs == 0) {

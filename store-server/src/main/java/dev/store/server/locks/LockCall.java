@@ -14,7 +14,7 @@ import dev.store.raft.keyspace.LockQueue;
 import dev.store.raft.keyspace.Scope;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.LockOwnerRecord;
-import dev.store.raft.v1.RevokeLease;
+import dev.store.server.records.RecordCommand;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -276,10 +276,7 @@ final class LockCall extends WaitingCall<LockResponse> {
     /** Ends a lease that was granted together with an entry; it may have ended by itself. */
     static CompletableFuture<?> endLease(LockParts parts, Caller caller, long leaseId) {
         return parts.records()
-                .commit(caller.with(null)
-                        .command()
-                        .setRevokeLease(RevokeLease.newBuilder().setLeaseId(leaseId))
-                        .build())
+                .commit(RecordCommand.by(caller.with(null)).revoke(leaseId).build())
                 .handle((done, failure) -> null);
     }
 

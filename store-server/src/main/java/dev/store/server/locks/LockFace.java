@@ -1,6 +1,7 @@
 package dev.store.server.locks;
 
 import dev.store.api.error.StoreException;
+import dev.store.server.edge.LeaseGuard;
 import dev.store.server.face.Core;
 import dev.store.server.face.Face;
 import dev.store.server.face.Ports;
@@ -26,7 +27,14 @@ public final class LockFace implements Face {
     @Override
     public void open(Core core, Ports ports) {
         Waits waits = new Waits(core.threads().timer());
-        LockParts parts = new LockParts(core.records(), core.replica(), core.headers(), queues, gatherings, waits);
+        LockParts parts = new LockParts(
+                core.records(),
+                core.replica(),
+                new LeaseGuard(core.replica(), core.reads(), core.gate()),
+                core.headers(),
+                queues,
+                gatherings,
+                waits);
         ObserveStreams observers = new ObserveStreams(parts);
         open = new Open(waits, observers);
         ports.grpc().add(new LockService(parts, observers));

@@ -2,6 +2,7 @@ package dev.store.server.locks;
 
 import dev.store.raft.Replica;
 import dev.store.server.edge.Headers;
+import dev.store.server.edge.LeaseGuard;
 import dev.store.server.records.Records;
 
 /**
@@ -9,10 +10,17 @@ import dev.store.server.records.Records;
  *
  * @param records the way to the keyspace
  * @param replica for keepalives
+ * @param leases renews a lease for a caller that may do so
  * @param headers makes headers
  * @param queues the queues of locks
  * @param gatherings barriers and latches
  * @param waits calls that wait
  */
 record LockParts(
-        Records records, Replica replica, Headers headers, QueueView queues, GatherView gatherings, Waits waits) {}
+        Records records,
+        Replica replica,
+        LeaseGuard leases,
+        Headers headers,
+        QueueView queues,
+        GatherView gatherings,
+        Waits waits) {}

@@ -1,0 +1,32 @@
+package dev.store.raft.access;
+
+import com.google.protobuf.ByteString;
+
+/**
+ * The keys that the Consul adapter reserves, as far as access control treats them specially.
+ *
+ * <p>The flags and the lock state of a key {@code K} are stored in its <em>companion keys</em>, which begin with {@code K\0consul/}.
+ * A permission on {@code K} applies to them. Each session has one key under {@link #SESSIONS}, attached to the session's lease.
+ */
+public final class ConsulKeys {
+    /** The prefix of the keys that describe sessions. */
+    public static final ByteString SESSIONS = ByteString.copyFromUtf8(".consul/session/");
+
+    /** What follows a key in the names of its companion keys. */
+    public static final ByteString MARK = ByteString.copyFromUtf8("\0consul/");
+
+    private ConsulKeys() {}
+
+    /** The names whose permissions decide about a span: the key itself if the span holds only its companion keys. */
+    public static NameSpan governing(NameSpan names) {
+        ByteString from = names.from();
+        for (int at = from.size() - MARK.size(); at > 0; at--) {
+            if (from.byteAt(at) == 0 && from.substring(at).startsWith(MARK)) {
+                boolean inside =
+                        NameSpan.prefix(from.substring(0, at + MARK.size())).contains(names);
+                return inside ? NameSpan.of(from.substring(0, at)) : names;
+            }
+        }
+        return names;
+    }
+}

@@ -1,0 +1,158 @@
+package dev.store.raft.keyspace;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.text.PrintableText;
+import dev.store.api.v1.AccessKind;
+import dev.store.raft.access.AccessTable;
+import dev.store.raft.access.ConsulKeys;
+import dev.store.raft.access.Demand;
+import dev.store.raft.access.HeldGrant;
+import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.Owner;
+import dev.store.raft.access.Rights;
+import dev.store.raft.lease.LeaseState;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Decides what one caller may do with leases. The state machine uses it for revocations and attachments, and the member that receives
+ * a keepalive uses it for renewals. The rules are explained in docs/adr/0026.
+ */
+public final class LeaseAccess {
+    private final AccessTable table;
+    private final String principal;
+    private final Rights rights;
+    private final int featureLevel;
+
+    /** How a caller is related to a lease. */
+    private enum Relation {
+        /** The lease has no owner, or none that may still write anything. Only the keys on it decide. */
+        UNOWNED,
+        /** The caller is the owner, has all of the owner's writing roles, or may write everything in their place. */
+        OWNER,
+        /** The caller may act only within the roles that it shares with the owner. */
+        OTHER
+    }
+
+    LeaseAccess(AccessTable table, String principal, Rights rights, int featureLevel) {
+        this.table = table;
+        this.principal = principal;
+        this.rights = rights;
+        this.featureLevel = featureLevel;
+    }
+
+    /** The decisions for a caller outside the state machine. */
+    public static LeaseAccess of(AccessTable table, String principal, Rights rights) {
+        return new LeaseAccess(table, principal, rights, FeatureLevel.NEWEST);
+    }
+
+    /** Whether the caller owns a lease, or stands in for its owner. */
+    public boolean owns(LeaseState lease) {
+        return relation(lease) == Relation.OWNER;
+    }
+
+    /** Whether a lease has an owner that the caller does not stand in for. */
+    public boolean isForeign(LeaseState lease) {
+        return relation(lease) == Relation.OTHER;
+    }
+
+    /** Fails unless the caller may renew a lease with these scoped keys on it. */
+    public void demandRenewal(LeaseState lease, List<ByteString> keys) {
+        if (!owns(lease)) {
+            demandRevocation(lease, keys);
+        }
+    }
+
+    /** Whether the caller may know of a scoped key on a lease. Every team may read session keys, so those prove nothing. */
+    public boolean maySee(LeaseState lease, ByteString scopedKey) {
+        if (isSessionKey(scopedKey) && isForeign(lease)) {
+            return rights.allows(Demand.read(AccessKind.ACCESS_KIND_KEYS, lease.namespace(), NameSpan.ALL));
+        }
+        return RequestRights.allowsToSee(rights, scopedKey);
+    }
+
+    /** Fails unless the caller may revoke a lease with these scoped keys on it. */
+    void demandRevocation(LeaseState lease, List<ByteString> keys) {
+        demandUse(lease, keys);
+        if (keys.isEmpty() && isForeign(lease)) {
+            throw foreign(lease);
+        }
+    }
+
+    /** Fails unless the caller may change the keys on a lease, and on a foreign lease may do so through shared roles. */
+    void demandUse(LeaseState lease, List<ByteString> keys) {
+        demandKeys(lease, keys);
+        if (isForeign(lease)) {
+            demandShared(lease, keys);
+        }
+    }
+
+    /** Fails if the lease is foreign and the roles shared with its owner do not allow writing the key that is to be attached. */
+    void demandAttachment(LeaseState lease, ByteString scopedKey) {
+        if (isForeign(lease)) {
+            demandShared(lease, List.of(scopedKey));
+        }
+    }
+
+    /** Fails unless the caller may change all keys on a lease. The error names no key, because the caller may not see them. */
+    void demandKeys(LeaseState lease, List<ByteString> keys) {
+        rights.demandLeases(lease.namespace());
+        if (!keys.stream().allMatch(key -> mayChange(rights, key))) {
+            throw denied(" may not change all that is on lease " + lease.id() + " (expected: a lease of its own)");
+        }
+    }
+
+    private void demandShared(LeaseState lease, List<ByteString> keys) {
+        Owner owner = lease.owner();
+        if (owner != null) {
+            Rights shared = owner.sharedWith(rights, table, lease.namespace());
+            if (!keys.stream().allMatch(key -> !isSessionKey(key) && mayChange(shared, key))) {
+                throw foreign(lease);
+            }
+        }
+    }
+
+    /** The error for a lease of another owner. It does not name the owner. */
+    public StoreException foreign(LeaseState lease) {
+        return denied(
+                " may not use lease " + lease.id()
+                        + ", which belongs to another caller (expected: a lease or session of its own, or the roles of the owner)");
+    }
+
+    private Relation relation(LeaseState lease) {
+        Owner owner = lease.owner();
+        if (owner == null) {
+            return Relation.UNOWNED;
+        }
+        if (owner.principal().equals(principal)) {
+            return Relation.OWNER;
+        }
+        List<HeldGrant> grants = owner.writeGrants(table, lease.namespace());
+        if (grants.isEmpty()) {
+            return Relation.UNOWNED;
+        }
+        return grants.stream().allMatch(grant -> Owner.includes(rights, grant, lease.namespace()))
+                ? Relation.OWNER
+                : Relation.OTHER;
+    }
+
+    private boolean mayChange(Rights held, ByteString scopedKey) {
+        Demand demand = CommandDemands.toChange(scopedKey, featureLevel);
+        return demand == null || held.allows(demand);
+    }
+
+    private static boolean isSessionKey(ByteString scopedKey) {
+        return ScopedKey.area(scopedKey) == ScopedKey.USER_AREA
+                && ScopedKey.key(scopedKey).startsWith(ConsulKeys.SESSIONS);
+    }
+
+    private StoreException denied(String what) {
+        return new StoreException(
+                ErrorCode.PERMISSION_DENIED,
+                (principal.isEmpty() ? "an anonymous caller" : PrintableText.of(principal)) + what,
+                Map.of("principal", principal.isEmpty() ? AccessTable.ANONYMOUS : principal),
+                null);
+    }
+}
