@@ -25,10 +25,19 @@ final class MemberTable {
             .number("SIZE", "db_size_bytes", Member::getDbSizeBytes, Text::bytes)
             .onlyIf(Member::getReachable)
             .field((json, member) -> json.field("version", member.getVersion()).field("error", member.getError()))
-            .cell("NOTE", member -> member.getReachable() ? "" : "does not answer: " + member.getError())
+            .field((json, member) -> json.field("being_replaced", member.getBeingReplaced()))
+            .cell("NOTE", MemberTable::note)
             .flexible();
 
     private MemberTable() {}
+
+    private static String note(Member member) {
+        String note = member.getReachable() ? "" : "does not answer: " + member.getError();
+        if (!member.getBeingReplaced()) {
+            return note;
+        }
+        return "replacement in progress, no vote yet" + (note.isEmpty() ? "" : "; " + note);
+    }
 
     static int print(Context context, boolean inJson, List<Member> members) throws IOException {
         Listing<Member> listing = new Listing<>(context, inJson, "members", COLUMNS);

@@ -141,7 +141,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         this.caughtUpMembers = new CaughtUpMembers(raft::division, appenders);
         Status.Parts figures = new Status.Parts(raft, leadership, holder, applied, machine, snapshots, disk);
         this.status = new Status(options, parts.version(), figures);
-        this.care = new MembershipUpkeep(options, raft, membership, leadership, status::info);
+        this.care = new MembershipUpkeep(options, raft, membership, leadership);
         this.local = new LocalMember(new LocalMember.Parts(
                 proposer,
                 disk,

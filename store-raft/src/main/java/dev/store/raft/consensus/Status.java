@@ -12,6 +12,7 @@ import dev.store.raft.consensus.folder.DiskSpace;
 import dev.store.raft.consensus.folder.Folders;
 import dev.store.raft.consensus.folder.RaftIds;
 import dev.store.raft.consensus.leadership.Leadership;
+import dev.store.raft.consensus.membership.OwnMembership;
 import dev.store.raft.consensus.read.AppliedIndex;
 import dev.store.raft.consensus.replication.RaftPort;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
@@ -102,17 +103,19 @@ final class Status {
         DivisionInfo info = division.getInfo();
         boolean leading = leadership.leading();
         String other = otherLeader(info);
+        // A node that is still joining is not ready: a rolling restart must not go on to the next member yet.
+        boolean admitted = leading || OwnMembership.isAdmitted(division);
         return new ReplicaInfo(
                 clusterId,
                 memberId,
                 self,
-                role(info, leading),
+                admitted ? role(info, leading) : MemberRole.MEMBER_ROLE_LEARNER,
                 info.getCurrentTerm(),
                 leading ? self : other,
                 applied.revision(),
                 applied.index(),
                 division.getRaftLog().getLastCommittedIndex(),
-                keepsUp && (leading || other != null),
+                admitted && keepsUp && (leading || other != null),
                 members(division));
     }
 

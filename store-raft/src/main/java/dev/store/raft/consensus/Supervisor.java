@@ -21,8 +21,8 @@ final class Supervisor {
 
     private static final long ORDER_NANOS = 1_000_000_000L;
 
-    /** A leader of this version has put the right id into the configuration by then, see {@code ReplacedMembers}. */
-    private static final Duration CALLED_BY_NAME = Duration.ofSeconds(8);
+    /** Ratis briefly treats an existing member as one that is being added after it restarts the member's appender. */
+    private static final Duration ADDED_BY_NAME = Duration.ofSeconds(8);
 
     private final ReplicaCore core;
     private long lastIndex = Long.MIN_VALUE;
@@ -55,7 +55,8 @@ final class Supervisor {
      */
     private @Nullable String unknownId(RaftServer.Division division) {
         if (division.getRaftLog().getNextIndex() > 0
-                || !core.raft().recipientCheck().calledByNameFor(CALLED_BY_NAME)) {
+                || !core.options().initialMembers().isEmpty()
+                || !core.raft().recipientCheck().addedByNameFor(ADDED_BY_NAME)) {
             return null;
         }
         try {

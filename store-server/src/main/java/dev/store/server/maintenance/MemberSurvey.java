@@ -52,15 +52,18 @@ public final class MemberSurvey {
         }
         List<Member> members = new ArrayList<>();
         for (Answer answer : answers) {
-            members.add(answer.member(committed));
+            boolean beingReplaced = answers.stream()
+                    .anyMatch(any -> any.status.getMembersBeingReplacedList().contains(answer.address.name()));
+            members.add(answer.member(committed, beingReplaced));
         }
         return members;
     }
 
     private record Answer(MemberAddress address, StatusResponse status, String error) {
-        Member member(long committed) {
+        Member member(long committed, boolean beingReplaced) {
             Member.Builder member = Member.newBuilder()
                     .setId(address.id())
+                    .setBeingReplaced(beingReplaced)
                     .setName(address.name())
                     .setClientEndpoint(address.clientEndpoint())
                     .setRaftEndpoint(address.raftEndpoint());

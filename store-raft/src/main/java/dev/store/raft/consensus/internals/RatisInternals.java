@@ -29,6 +29,24 @@ public final class RatisInternals {
         }
     }
 
+    /** Calls a method with one argument of an enum type, given by the name of its constant. */
+    public static void callWithConstant(Object target, String method, String constant) {
+        try {
+            for (Method found : target.getClass().getDeclaredMethods()) {
+                if (found.getName().equals(method) && found.getParameterCount() == 1) {
+                    Field value = found.getParameterTypes()[0].getDeclaredField(constant);
+                    value.setAccessible(true);
+                    found.setAccessible(true);
+                    found.invoke(target, value.get(null));
+                    return;
+                }
+            }
+            throw new NoSuchMethodException(method);
+        } catch (ReflectiveOperationException e) {
+            throw changed(target.getClass(), method, e);
+        }
+    }
+
     private static IllegalStateException changed(Class<?> type, String name, ReflectiveOperationException cause) {
         return new IllegalStateException("Ratis was changed: " + type.getName() + "." + name, cause);
     }

@@ -57,7 +57,7 @@ public final class Membership {
         this.appenders = appenders;
         this.probe = probe;
         this.joiners = probe.joiners();
-        this.reconfiguration = new Reconfiguration(raft, probe, appendNothing);
+        this.reconfiguration = new Reconfiguration(raft, appenders, probe, timings.electionMax(), appendNothing);
         this.silentAfterMs = 2 * timings.electionMax().toMillis();
         this.transferTimeoutMs = Math.max(2_000, 3 * timings.electionMax().toMillis());
     }
@@ -156,6 +156,11 @@ public final class Membership {
 
     private CompletableFuture<Void> remove(String name) {
         Configuration now = configuration();
+        if (named(now.all(), name).isEmpty()
+                && reconfiguration.cancelIf(
+                        adding -> RaftIds.name(adding.joiner().getId()).equals(name), "its removal")) {
+            return CompletableFuture.completedFuture(null);
+        }
         RaftPeer gone = named(now.all(), name).orElseThrow(() -> notFound(name, now.all()));
         Configuration next = now.without(gone);
         if (now.learners().contains(gone)) {
@@ -174,23 +179,8 @@ public final class Membership {
         });
     }
 
-    /**
-     * Puts another folder into the place of a member that is silent; called again until it is there.
-     *
-     * <p>In two changes: while a member is added, Ratis 3.3.0 waits for all that joined under this leader, and gives up if one
-     * of them is silent (LeaderStateImpl.checkStaging).
-     *
-     * @param successor with the role of the one before
-     */
-    void replace(RaftPeer successor) {
-        Configuration now = configuration();
-        Optional<RaftPeer> gone = named(now.all(), RaftIds.name(successor.getId()));
-        if (relisting.compareAndSet(false, true)) {
-            finish(
-                    gone.isPresent()
-                            ? remove(RaftIds.name(successor.getId()))
-                            : reconfiguration.set(now, now.with(successor), "it did not catch up"));
-        }
+    Reconfiguration reconfiguration() {
+        return reconfiguration;
     }
 
     private void finish(CompletableFuture<Void> change) {
@@ -276,20 +266,35 @@ public final class Membership {
             if (target.equals(raft.self())) {
                 return CompletableFuture.completedFuture(RaftIds.name(target));
             }
+            if (!answers(target)) {
+                throw new StoreException(
+                        ErrorCode.NOT_READY,
+                        "leadership was not transferred: \"" + RaftIds.name(target)
+                                + "\" does not respond to the leader; choose another voter");
+            }
+            reconfiguration.makeWay(any -> true, "a leadership transfer");
+            if (!raft.division().getRaftConf().getPreviousPeers().isEmpty()) {
+                throw reconfiguration.busy();
+            }
             LOG.info("handing leadership to {}", RaftIds.name(target));
             LeadershipTransfer transfer = new LeadershipTransfer(raft.self(), target, name.isEmpty(), term());
             return raft.transferLeadership(target, transferTimeoutMs).handle((reply, failure) -> {
                 if (failure == null && reply.isSuccess()) {
                     return RaftIds.name(target);
                 }
-                String reason = ReplicaException.describe(failure != null ? failure : reply.getException());
+                LOG.info(
+                        "leadership transfer to {} failed: {}",
+                        RaftIds.name(target),
+                        ReplicaException.describe(failure != null ? failure : reply.getException()));
+                String reason =
+                        "it did not catch up and win an election; check it with `store member list` and try again";
                 return transfer.failed(raft.division().getInfo().getLeaderId(), term(), reason);
             });
         } catch (StoreException e) {
             return CompletableFuture.failedFuture(e);
         } catch (IOException e) {
-            return CompletableFuture.failedFuture(
-                    new StoreException(ErrorCode.NO_LEADER, "no leader: " + ReplicaException.describe(e)));
+            return CompletableFuture.failedFuture(new StoreException(
+                    ErrorCode.NO_LEADER, "no leader: this member is starting or stopping", Map.of(), e));
         }
     }
 

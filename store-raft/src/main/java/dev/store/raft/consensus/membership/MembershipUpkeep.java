@@ -2,14 +2,12 @@ package dev.store.raft.consensus.membership;
 
 import dev.store.api.v1.StatusResponse;
 import dev.store.raft.NamedThreads;
-import dev.store.raft.ReplicaInfo;
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.consensus.leadership.Leadership;
 import dev.store.raft.consensus.replication.RaftPort;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftPeer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,21 +26,11 @@ public final class MembershipUpkeep {
     /** May wait for answers of members. */
     private final ScheduledExecutorService asking;
 
-    /**
-     * Care for the members of a cluster.
-     *
-     * @param self this member at a glance
-     */
-    public MembershipUpkeep(
-            ReplicaOptions options,
-            RaftPort raft,
-            Membership membership,
-            Leadership leadership,
-            Supplier<ReplicaInfo> self) {
+    public MembershipUpkeep(ReplicaOptions options, RaftPort raft, Membership membership, Leadership leadership) {
         this.raft = raft;
         this.relocation = new Relocation(options, raft, raft.endpoints());
         this.replaced = new ReplacedMembers(raft, membership);
-        this.missing = new QuorumLoss(raft, new Voters(raft::division, raft.endpoints()), self);
+        this.missing = new QuorumLoss(raft, new Voters(raft::division, raft.endpoints()), options.self());
         this.membership = membership;
         this.leadership = leadership;
         this.asking = Executors.newSingleThreadScheduledExecutor(
@@ -64,9 +52,14 @@ public final class MembershipUpkeep {
         var unused = asking.scheduleWithFixedDelay(this::look, EVERY_MS, EVERY_MS, TimeUnit.MILLISECONDS);
     }
 
-    /** Adds to a status why there is no leader. */
+    /** Adds to a status why there is no leader, and which members are being replaced. */
     public StatusResponse explain(StatusResponse status) {
-        return missing.explain(status);
+        StatusResponse.Builder explained = missing.explain(status).toBuilder();
+        for (String name : replaced.names()) {
+            explained.addMembersBeingReplaced(name);
+            explained.addProblems("member \"" + name + "\" is being replaced and does not vote until it has caught up");
+        }
+        return explained.build();
     }
 
     public void close() {
@@ -76,6 +69,7 @@ public final class MembershipUpkeep {
     private void look() {
         try {
             relocation.look();
+            OwnMembership.restoreLearnerRole(raft.division());
             if (raft.division().getInfo().getLeaderId() == null) {
                 raft.members().stream()
                         .map(RaftPeer::getId)

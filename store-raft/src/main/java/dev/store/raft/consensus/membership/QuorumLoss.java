@@ -3,7 +3,7 @@ package dev.store.raft.consensus.membership;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.StatusResponse;
 import dev.store.raft.Following;
-import dev.store.raft.ReplicaInfo;
+import dev.store.raft.PeerAddress;
 import dev.store.raft.consensus.folder.RaftIds;
 import dev.store.raft.consensus.replication.RaftPort;
 import java.util.ArrayList;
@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftPeer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +32,7 @@ final class QuorumLoss {
 
     private final RaftPort raft;
     private final Voters voters;
-    private final Supplier<ReplicaInfo> self;
+    private final PeerAddress self;
     /** Used by one thread. */
     private long leaderSeenAt;
 
@@ -42,8 +41,7 @@ final class QuorumLoss {
     /** One sentence; empty if there is a leader, or was a moment ago, and while it is not known. */
     private volatile String reason = "";
 
-    /** @param self this member at a glance */
-    QuorumLoss(RaftPort raft, Voters voters, Supplier<ReplicaInfo> self) {
+    QuorumLoss(RaftPort raft, Voters voters, PeerAddress self) {
         this.raft = raft;
         this.voters = voters;
         this.self = self;
@@ -63,9 +61,12 @@ final class QuorumLoss {
             leaderSeenAt = now;
             reason = "";
         } else if (now - leaderSeenAt > PATIENCE_NANOS) {
-            String found = self.get().waitsToJoin()
-                    ? "waits to be added to a cluster: " + self.get().joinCommand()
-                    : ask(List.copyOf(raft.division().getRaftConf().getCurrentPeers()));
+            String found = OwnMembership.isAdmitted(raft.division())
+                    ? ask(List.copyOf(raft.division().getRaftConf().getCurrentPeers()))
+                    : "waits to be added to a cluster: store member add " + self.name() + " --client "
+                            + self.clientEndpoint() + " --raft " + self.raftEndpoint()
+                            + " (not needed if it replaces a member with this name and these addresses: the leader then adds"
+                            + " it automatically)";
             if (!found.equals(reason) && !found.isEmpty()) {
                 LOG.warn("no leader: {}", found);
             }
@@ -85,7 +86,7 @@ final class QuorumLoss {
             Answer answer = each.getValue().join();
             if (!answer.leader.isEmpty()) {
                 return "\"" + RaftIds.name(answer.leader) + "\" leads, but nothing of it arrives here: can it reach "
-                        + self.get().raftEndpoint() + ", or does another node run as member \""
+                        + ownRaftEndpoint() + ", or does another node run as member \""
                         + RaftIds.name(raft.self()) + "\" (store member list)?";
             }
             String trouble = begun && answer.trouble.isEmpty() && answer.lastIndex < 0 ? EMPTY : answer.trouble;
@@ -96,6 +97,15 @@ final class QuorumLoss {
         return missing.isEmpty()
                 ? ""
                 : (asked.size() / 2 + 1) + " of " + asked.size() + " voters are needed; " + String.join("; ", missing);
+    }
+
+    /** The address at which the other members call this one. */
+    private String ownRaftEndpoint() {
+        return raft.members().stream()
+                .filter(member -> member.getId().equals(raft.self()))
+                .map(member -> raft.endpoints().of(member).raft())
+                .findAny()
+                .orElse(self.raftEndpoint());
     }
 
     /**
@@ -132,6 +142,11 @@ final class QuorumLoss {
 
     /** Whether another one answers for a voter. */
     private static String trouble(RaftPeer voter, Following following) {
+        if (!following.member().equals(voter.getId().toString())
+                && RaftIds.name(following.member()).equals(RaftIds.name(voter.getId()))
+                && following.lastIndex() < 0) {
+            return EMPTY;
+        }
         return following.member().equals(voter.getId().toString())
                 ? ""
                 : "is not who runs at its address: that is another data folder of member \""

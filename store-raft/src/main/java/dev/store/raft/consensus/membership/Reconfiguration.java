@@ -3,14 +3,20 @@ package dev.store.raft.consensus.membership;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.raft.ReplicaException;
+import dev.store.raft.consensus.folder.RaftIds;
+import dev.store.raft.consensus.replication.Appenders;
 import dev.store.raft.consensus.replication.RaftPort;
 import dev.store.raft.consensus.transport.PortProbe;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.SetConfigurationRequest;
@@ -19,28 +25,43 @@ import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts one configuration in the place of another.
+ * Changes the Raft configuration on the leader, one change at a time.
  *
- * <p>Ratis 3.3.0 gives up a new member that has not answered for three election timeouts (LeaderStateImpl.checkProgress); on
- * a busy machine the first answer of a process takes longer. So one that lives is waited for again.
+ * <p>A change that adds a member starts with a {@link Staging} phase, which can take minutes. It is aborted if the new member
+ * stops responding. A replacement is also aborted in favor of any other change; {@link ReplacedMembers} starts it again.
+ *
+ * <p>Ratis 3.3.0 may give up on a new member that has not responded for three election timeouts
+ * (LeaderStateImpl.checkProgress). On a busy machine a process needs longer for its first response, so the change is retried
+ * if the node is alive.
  */
 final class Reconfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(Reconfiguration.class);
     private static final int MOST_TRIES = 4;
     private static final long KEEP_MOVING_MS = 1_000;
+    private static final Duration MIN_RESPONSE_TIMEOUT = Duration.ofSeconds(10);
+    /** How long no replacement starts after another request, so that the request does not lose a race against it. */
+    private static final Duration REPLACEMENT_DELAY = Duration.ofSeconds(2);
 
     private final RaftPort raft;
+    private final Appenders appenders;
     private final VoterProbe probe;
     private final Runnable appendNothing;
+    private final Duration responseTimeout;
+    private final AtomicReference<@Nullable Staging> staging = new AtomicReference<>();
+    private volatile long noReplacementBeforeNanos = System.nanoTime();
 
-    Reconfiguration(RaftPort raft, VoterProbe probe, Runnable appendNothing) {
+    Reconfiguration(
+            RaftPort raft, Appenders appenders, VoterProbe probe, Duration electionMax, Runnable appendNothing) {
         this.raft = raft;
+        this.appenders = appenders;
         this.probe = probe;
         this.appendNothing = appendNothing;
+        this.responseTimeout = Collections.max(List.of(MIN_RESPONSE_TIMEOUT, electionMax.multipliedBy(3)));
     }
 
     /** Completes when the next configuration is in force. */
@@ -48,8 +69,52 @@ final class Reconfiguration {
         return set(now, next, whyNot, 1);
     }
 
+    /** Whether a replacement may start now. */
+    boolean mayReplace() {
+        return staging.get() == null && System.nanoTime() - noReplacementBeforeNanos >= 0;
+    }
+
+    /** Swaps a member for its successor in a single change, once the successor has caught up. */
+    CompletableFuture<Void> replace(RaftPeer member, RaftPeer successor) {
+        Configuration now = Configuration.of(raft.division().getRaftConf());
+        return once(now, now.without(member).with(successor), "the new node did not respond or did not catch up", true);
+    }
+
+    /**
+     * Cancels the change in progress if it is still waiting for a new member, and if it matches.
+     *
+     * @return whether a change was canceled
+     */
+    boolean cancelIf(Predicate<Staging> matches, String reason) {
+        Staging current = staging.get();
+        return current != null && matches.test(current) && current.abort(reason);
+    }
+
+    /** Cancels a matching change, and keeps replacements from starting for a moment. */
+    void makeWay(Predicate<Staging> matches, String reason) {
+        noReplacementBeforeNanos = System.nanoTime() + REPLACEMENT_DELAY.toNanos();
+        var unused = cancelIf(matches, reason);
+    }
+
+    /** The error for a request that has to wait for the change in progress. */
+    StoreException busy() {
+        Staging current = staging.get();
+        if (current == null || current.isReplacement()) {
+            return new StoreException(
+                    ErrorCode.MEMBERSHIP_BUSY, "another membership change is in progress; try again in a moment");
+        }
+        String name = RaftIds.name(current.joiner().getId());
+        return new StoreException(
+                ErrorCode.MEMBERSHIP_BUSY,
+                "another membership change is in progress: \"" + name
+                        + "\" is being added and is catching up. Wait until"
+                        + " `store member list` shows it, or cancel the change with `store member remove " + name
+                        + "`");
+    }
+
     private CompletableFuture<Void> set(Configuration now, Configuration next, String whyNot, int tries) {
-        return once(now, next, whyNot).exceptionallyCompose(failure -> {
+        makeWay(Staging::isReplacement, "another membership change");
+        return once(now, next, whyNot, false).exceptionallyCompose(failure -> {
             Throwable refusal = failure instanceof CompletionException ? failure.getCause() : failure;
             List<RaftPeer> joining = next.notIn(now);
             if (tries == MOST_TRIES
@@ -77,7 +142,7 @@ final class Reconfiguration {
                         answering.contains(member.getId().toString()) && !PortProbe.refuses(member.getAddress()));
     }
 
-    private CompletableFuture<Void> once(Configuration now, Configuration next, String whyNot) {
+    private CompletableFuture<Void> once(Configuration now, Configuration next, String whyNot, boolean replacement) {
         if (!Configuration.of(raft.division().getRaftConf()).sameAs(now)) {
             return CompletableFuture.failedFuture(new StoreException(
                     ErrorCode.MEMBERSHIP_BUSY, "another change of the membership was faster; nothing was changed"));
@@ -96,8 +161,23 @@ final class Reconfiguration {
             return CompletableFuture.failedFuture(error(e, true, whyNot));
         }
         boolean atOnce = reply.isDone();
-        keepMoving(reply);
+        List<RaftPeer> joining = next.notIn(now);
+        Staging started =
+                atOnce || joining.isEmpty() ? null : new Staging(raft, appenders, joining.get(0), replacement);
+        if (started != null) {
+            staging.set(started);
+        }
+        keepMoving(reply, started);
         return reply.handle((answer, failure) -> {
+            if (started != null) {
+                staging.compareAndSet(started, null);
+                if (started.cancelReason() != null) {
+                    throw new StoreException(
+                            ErrorCode.LEARNER_NOT_READY,
+                            "adding \"" + RaftIds.name(started.joiner().getId()) + "\" was canceled by "
+                                    + started.cancelReason() + "; nothing was changed");
+                }
+            }
             Throwable problem = failure != null ? failure : answer.getException();
             if (problem != null) {
                 throw error(problem, atOnce, whyNot);
@@ -111,23 +191,26 @@ final class Reconfiguration {
      * it was offered a snapshot, and looks whether one is due only while the member lacks an entry: one that had received
      * everything in an attempt before is never counted until the next write, and all other changes are refused meanwhile.
      */
-    private void keepMoving(CompletableFuture<RaftClientReply> change) {
+    private void keepMoving(CompletableFuture<RaftClientReply> change, @Nullable Staging started) {
         if (!change.isDone()) {
             CompletableFuture.delayedExecutor(KEEP_MOVING_MS, TimeUnit.MILLISECONDS)
                     .execute(() -> {
                         if (!change.isDone()) {
                             appendNothing.run();
-                            keepMoving(change);
+                            keepMoving(change, started);
+                            if (started != null && started.isStuck(responseTimeout) && !change.isDone()) {
+                                var unused = started.abort(null);
+                            }
                         }
                     });
         }
     }
 
-    private static StoreException error(Throwable failure, boolean refusedAtOnce, String whyNot) {
+    private StoreException error(Throwable failure, boolean refusedAtOnce, String whyNot) {
         Throwable cause =
                 failure.getCause() != null && failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause instanceof ReconfigurationInProgressException) {
-            return new StoreException(ErrorCode.MEMBERSHIP_BUSY, "another change of the membership is under way");
+            return busy();
         }
         if (cause instanceof NotLeaderException
                 || cause instanceof LeaderNotReadyException
@@ -137,7 +220,9 @@ final class Reconfiguration {
                     : new StoreException(
                             ErrorCode.OUTCOME_UNKNOWN, "outcome unknown: leadership was lost during the change");
         }
-        return new StoreException(
-                ErrorCode.LEARNER_NOT_READY, whyNot + " (" + ReplicaException.describe(cause) + ")", Map.of(), cause);
+        if (!(cause instanceof ReconfigurationTimeoutException)) {
+            LOG.warn("membership change refused: {}", ReplicaException.describe(cause));
+        }
+        return new StoreException(ErrorCode.LEARNER_NOT_READY, "nothing was changed: " + whyNot, Map.of(), cause);
     }
 }

@@ -1,12 +1,13 @@
 package dev.store.raft.consensus.membership;
 
+import dev.store.api.error.GrpcErrors;
 import dev.store.raft.Standing;
 import dev.store.raft.consensus.folder.RaftIds;
 import dev.store.raft.consensus.replication.RaftPort;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
@@ -15,11 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts a member that was started again with an empty folder into its own place. By its id it is another one, and would wait
- * to be added, although its name and its address say what it is for.
+ * Replaces an unresponsive member with the node that runs under its name and address on another data directory.
  *
- * <p>Used by one thread of the leader. A leader that follows knows nothing of what was begun, and a member that was taken out
- * by then says itself how it is added.
+ * <p>The old member stays in the configuration until its successor has caught up. A single change then swaps the two. An
+ * interrupted replacement therefore leaves the configuration as it was, and any leader can start it again.
+ *
+ * <p>Used by one thread of the leader, except for {@link #names}.
  */
 final class ReplacedMembers {
     private static final Logger LOG = LoggerFactory.getLogger(ReplacedMembers.class);
@@ -27,44 +29,83 @@ final class ReplacedMembers {
 
     private final RaftPort raft;
     private final Membership membership;
-    /** Those that are on their way, by name. */
-    private final Map<String, RaftPeer> replaced = new HashMap<>();
+    private final Reconfiguration reconfiguration;
+    /** The id of the successor of each member that is being replaced. */
+    private final Map<RaftPeerId, RaftPeerId> successors = new ConcurrentHashMap<>();
+
+    private CompletableFuture<?> attempt = CompletableFuture.completedFuture(null);
+    /** Several replacements take turns, so that one that keeps failing does not block the others. */
+    private int attempts;
 
     ReplacedMembers(RaftPort raft, Membership membership) {
         this.raft = raft;
         this.membership = membership;
+        this.reconfiguration = membership.reconfiguration();
     }
 
-    /** Looks for folders in the places of silent members; called now and then while this member leads. May wait for answers. */
+    /** Looks for successors and starts a replacement. Called periodically on the leader; may block. */
     void look() {
-        List<RaftPeer> members = raft.members();
-        replaced.values().removeAll(members);
-        for (RaftPeer member : members) {
-            if (!member.getId().equals(raft.self()) && !membership.answers(member.getId())) {
-                look(member);
-            }
+        List<RaftPeer> unresponsive = raft.members().stream()
+                .filter(member -> !member.getId().equals(raft.self()) && !membership.answers(member.getId()))
+                .toList();
+        successors.keySet().retainAll(unresponsive.stream().map(RaftPeer::getId).toList());
+        List<RaftPeer> replaceable =
+                unresponsive.stream().filter(this::findSuccessor).toList();
+        var unused = reconfiguration.cancelIf(
+                staging -> staging.isReplacement()
+                        && !successors.containsValue(staging.joiner().getId()),
+                "a change of the node at its address");
+        if (!replaceable.isEmpty() && attempt.isDone() && reconfiguration.mayReplace()) {
+            replace(replaceable.get(Math.floorMod(attempts++, replaceable.size())));
         }
-        replaced.values().forEach(membership::replace);
     }
 
-    /** This member does not lead any more. */
+    /** The members whose replacement has started and is not complete, in order of name. */
+    List<String> names() {
+        return raft.members().stream()
+                .map(RaftPeer::getId)
+                .filter(successors::containsKey)
+                .map(RaftIds::name)
+                .sorted()
+                .toList();
+    }
+
+    /** This member is no longer the leader. */
     void forget() {
-        replaced.clear();
+        successors.clear();
     }
 
-    private void look(RaftPeer member) {
+    /** Whether a successor responds at the member's address right now. */
+    private boolean findSuccessor(RaftPeer member) {
         String name = RaftIds.name(member.getId());
         RaftPeerId found = RaftPeerId.valueOf(standing(member).join().member());
-        if (found.equals(member.getId()) || !RaftIds.name(found).equals(name) || replaced.containsKey(name)) {
-            return;
+        if (found.equals(member.getId()) || !RaftIds.name(found).equals(name)) {
+            return false;
         }
-        LOG.info("member {} was started with another data folder, which is filled: id={}", name, found);
+        if (!found.equals(successors.put(member.getId(), found))) {
+            LOG.info("member {} was started with another data folder, which is filled: id={}", name, found);
+        }
+        return true;
+    }
+
+    private void replace(RaftPeer member) {
+        String name = RaftIds.name(member.getId());
         boolean learner = raft.division().getRaftConf().getPeer(member.getId(), RaftPeerRole.LISTENER) != null;
-        replaced.put(
-                name,
-                RaftPort.as(
-                        learner ? RaftPeerRole.LISTENER : RaftPeerRole.FOLLOWER,
-                        RaftPeer.newBuilder(member).setId(found).build()));
+        RaftPeer successor = RaftPort.as(
+                learner ? RaftPeerRole.LISTENER : RaftPeerRole.FOLLOWER,
+                RaftPeer.newBuilder(raft.endpoints().toldOf(member).of(member, member.getPriority()))
+                        .setId(successors.get(member.getId()))
+                        .build());
+        attempt = reconfiguration.replace(member, successor).whenComplete((done, failure) -> {
+            if (failure == null) {
+                LOG.info("member {} was replaced: id={}", name, successor.getId());
+            } else {
+                LOG.warn(
+                        "the replacement of member {} was interrupted and will be retried: {}",
+                        name,
+                        GrpcErrors.fromGrpc(failure).getMessage());
+            }
+        });
     }
 
     private CompletableFuture<Standing> standing(RaftPeer member) {

@@ -3,8 +3,10 @@ package dev.store.raft.consensus.transport;
 import dev.store.raft.consensus.folder.RaftIds;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -33,8 +35,10 @@ public final class RecipientCheck implements ServerInterceptor {
     private final RaftPeerId self;
     private final ByteString id;
     private final ByteString name;
-    /** Since when it has been called by its name only; 0 for never. */
-    private volatile long calledByNameSince;
+    /** Since when a leader has been trying to add this node under its bare name; 0 if none is. */
+    private volatile long addedByNameSince;
+
+    private volatile boolean calledById;
 
     public RecipientCheck(RaftPeerId self, BooleanSupplier forgetful) {
         this.forgetful = forgetful;
@@ -43,10 +47,13 @@ public final class RecipientCheck implements ServerInterceptor {
         this.name = ByteString.copyFromUtf8(RaftIds.name(self));
     }
 
-    /** Whether it has been called by its name, and not by its id, for so long. */
-    public boolean calledByNameFor(Duration time) {
-        long since = calledByNameSince;
-        return since != 0 && System.nanoTime() - since > time.toNanos();
+    /**
+     * Whether a leader started to add this node under its bare name at least this long ago. Only a leader of a version
+     * without data directory ids does that.
+     */
+    public boolean addedByNameFor(Duration time) {
+        long since = addedByNameSince;
+        return since != 0 && !calledById && System.nanoTime() - since > time.toNanos();
     }
 
     @Override
@@ -78,11 +85,14 @@ public final class RecipientCheck implements ServerInterceptor {
     private @Nullable String refusal(Object message) {
         RaftRpcRequestProto request = request(message);
         if (request != null && !request.getReplyId().equals(id)) {
-            if (calledByNameSince == 0 && request.getReplyId().equals(name)) {
-                calledByNameSince = System.nanoTime();
+            if (request.getReplyId().equals(name)) {
+                noteCallByName(message);
             }
             return "this is member " + self + " (expected: "
                     + request.getReplyId().toStringUtf8() + ")";
+        }
+        if (request != null && !calledById) {
+            calledById = true;
         }
         // Two members with empty logs begin a cluster. But whoever has a log must ask somebody who remembers: Ratis
         // 3.3.0
@@ -92,6 +102,26 @@ public final class RecipientCheck implements ServerInterceptor {
                         && forgetful.getAsBoolean()
                 ? "member " + self + " has an empty data folder, and votes when a leader has filled it"
                 : null;
+    }
+
+    /** Messages for a founding member that this node replaces also carry the bare name, and must not count. */
+    private void noteCallByName(Object message) {
+        boolean adding;
+        if (message instanceof AppendEntriesRequestProto append) {
+            adding = append.getInitializing();
+        } else if (message instanceof InstallSnapshotRequestProto snapshot) {
+            RaftConfigurationProto members =
+                    snapshot.getLastRaftConfigurationLogEntryProto().getConfigurationEntry();
+            adding = Stream.concat(members.getPeersList().stream(), members.getListenersList().stream())
+                    .noneMatch(member -> member.getId().equals(name));
+        } else {
+            adding = false;
+        }
+        if (!adding) {
+            addedByNameSince = 0;
+        } else if (addedByNameSince == 0) {
+            addedByNameSince = System.nanoTime();
+        }
     }
 
     /** What all requests between members begin with; null in those of clients. */
