@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param operation makes a change that is sent again take effect once; null if the caller named none
  * @param trace the span of the call; null if it is not traced
  * @param proof mapped roles and expiry of the JWT or certificate that the caller authenticated with
+ * @param route method and path of the HTTP request for which the call is made; empty for a gRPC client
  */
 public record Caller(
         String principal,
@@ -32,7 +33,8 @@ public record Caller(
         String namespace,
         @Nullable OperationId operation,
         @Nullable TraceContext trace,
-        Proof proof) {
+        Proof proof,
+        String route) {
     /** Store's own interface. */
     public static final String STORE = "store.v1";
 
@@ -48,7 +50,7 @@ public record Caller(
             String namespace,
             @Nullable OperationId operation,
             @Nullable TraceContext trace) {
-        this(principal, credential, address, via, namespace, operation, trace, Proof.NONE);
+        this(principal, credential, address, via, namespace, operation, trace, Proof.NONE, "");
     }
 
     /** Who calls from an address without saying more. */
@@ -70,7 +72,7 @@ public record Caller(
         String valid = Requests.namespace(name);
         return valid.equals(namespace)
                 ? this
-                : new Caller(principal, credential, address, via, valid, operation, trace, proof);
+                : new Caller(principal, credential, address, via, valid, operation, trace, proof, route);
     }
 
     /** The same call, made by somebody who has proved who it is. */
@@ -80,26 +82,26 @@ public record Caller(
 
     /** The same call, made by a caller that authenticated with a JWT or a certificate. */
     public Caller as(String name, long provedBy, Proof other) {
-        return new Caller(name, provedBy, address, via, namespace, operation, trace, other);
+        return new Caller(name, provedBy, address, via, namespace, operation, trace, other, route);
     }
 
-    /** The same call, received through another interface. */
-    public Caller through(String otherVia) {
-        return new Caller(principal, credential, address, otherVia, namespace, operation, trace, proof);
+    /** The same call, made by a protocol adapter for an HTTP request. */
+    public Caller through(String otherVia, String otherRoute) {
+        return new Caller(principal, credential, address, otherVia, namespace, operation, trace, proof, otherRoute);
     }
 
     /** The same call, as part of a span; null for none. */
     public Caller tracedBy(@Nullable TraceContext span) {
         return Objects.equals(span, trace)
                 ? this
-                : new Caller(principal, credential, address, via, namespace, operation, span, proof);
+                : new Caller(principal, credential, address, via, namespace, operation, span, proof, route);
     }
 
     /** The same caller, with another change to be made once; null for one that may be made again. */
     public Caller with(@Nullable OperationId other) {
         return Objects.equals(other, operation)
                 ? this
-                : new Caller(principal, credential, address, via, namespace, other, trace, proof);
+                : new Caller(principal, credential, address, via, namespace, other, trace, proof, route);
     }
 
     /** The interface as records name it: empty for Store's own. */

@@ -87,7 +87,7 @@ final class AccessService implements BindableService {
                         AccessGrpc.getChangePasswordMethod(),
                         Rule.<ChangePasswordRequest>login().act(),
                         this::changePassword)
-                .answer(AccessGrpc.getLogoutMethod(), Rule.open(), this::logout)
+                .answer(AccessGrpc.getLogoutMethod(), Rule.logout(), this::logout)
                 .answer(
                         AccessGrpc.getWhoAmIMethod(),
                         Rule.open(),

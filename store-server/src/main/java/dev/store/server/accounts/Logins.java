@@ -3,7 +3,6 @@ package dev.store.server.accounts;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
-import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
@@ -18,7 +17,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /** Exchanges passwords for tokens that expire. */
 public final class Logins {
@@ -30,7 +28,6 @@ public final class Logins {
 
     private final Accounts accounts;
     private final Replica replica;
-    private volatile Observer observer = (caller, user, reason) -> {};
     private final LoginPace pace = new LoginPace(System::nanoTime);
 
     /**
@@ -46,13 +43,6 @@ public final class Logins {
         }
     }
 
-    /** Is told of logins that fail. */
-    @FunctionalInterface
-    public interface Observer {
-        /** Somebody did not prove to be a user. */
-        void failed(Caller caller, String user, String reason);
-    }
-
     Logins(Accounts accounts, Replica replica) {
         this.accounts = accounts;
         this.replica = replica;
@@ -65,27 +55,11 @@ public final class Logins {
      * @param life how long the token is to live; zero means {@link #DEFAULT_LIFE}
      */
     public CompletableFuture<Login> login(Caller caller, String user, String password, Duration life) {
-        return observed(caller, user, () -> checked(caller.address(), user, password, life));
-    }
-
-    private <T> CompletableFuture<T> observed(Caller caller, String user, Supplier<CompletableFuture<T>> proof) {
-        CompletableFuture<T> proved;
         try {
-            proved = proof.get();
+            return checked(caller.address(), user, password, life);
         } catch (StoreException e) {
-            proved = CompletableFuture.failedFuture(e);
+            return CompletableFuture.failedFuture(e);
         }
-        return proved.whenComplete((done, failure) -> {
-            if (failure != null) {
-                observer.failed(
-                        caller, user, String.valueOf(GrpcErrors.unwrap(failure).getMessage()));
-            }
-        });
-    }
-
-    /** Tells somebody of logins that fail from now on. */
-    public void observe(Observer by) {
-        observer = by;
     }
 
     /**
@@ -95,7 +69,7 @@ public final class Logins {
      */
     public CompletableFuture<Changed> changePassword(Caller caller, String user, String password, String next) {
         String acceptable = AccountRules.password(next);
-        return observed(caller, user, () -> proved(caller.address(), user, password))
+        return proved(caller.address(), user, password)
                 .thenCompose(stored -> accounts.passwords().hash(acceptable).thenCompose(hash -> {
                     UserChange change = new UserChange(user, false, hash, List.of(), List.of());
                     return accounts.change(JOB, draft -> {

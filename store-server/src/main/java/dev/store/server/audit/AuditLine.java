@@ -1,22 +1,14 @@
 package dev.store.server.audit;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.google.protobuf.Message;
 import dev.store.raft.Caller;
 import dev.store.raft.access.AccessTable;
 import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One line of the audit log. It is plain ASCII: whatever else names hold is escaped, so that none of them can begin a line or move a
- * cursor.
- */
+/** The audit line of one call. docs/audit.md describes its fields, whose names are released. */
 record AuditLine(
         Instant time,
         Event event,
@@ -26,20 +18,21 @@ record AuditLine(
         @Nullable Message request,
         long revision,
         String reason) {
-    private static final int MOST_CHARACTERS = 1_024;
+    private static final int MAX_CHARACTERS = 1_024;
 
-    private static final JsonFactory JSON =
-            JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
-
-    /** What a line is about. */
+    /** The kind of a line. */
     enum Event {
-        /** A call that its caller was not allowed to make. */
+        /** A call that was denied. */
         REFUSED("refused"),
-        /** Somebody did not prove to be the user that it named. */
+        /** A password was exchanged for a token. */
+        LOGIN("login"),
+        /** A password check failed. */
         LOGIN_FAILED("login-failed"),
-        /** A change of who may do what, or of how the cluster is run. */
+        /** A caller gave up its token. */
+        LOGOUT("logout"),
+        /** An administrative act. */
         ACT("act"),
-        /** A change of what is stored. */
+        /** An ordinary write. */
         CHANGE("change");
 
         private final String word;
@@ -47,36 +40,45 @@ record AuditLine(
         Event(String word) {
             this.word = word;
         }
+
+        String word() {
+            return word;
+        }
     }
 
     static AuditLine done(Event event, Caller caller, String method, Message request, long revision) {
         return new AuditLine(Instant.now(), event, caller, method, "allowed", request, revision, "");
     }
 
+    /** @param definite false if the request may have taken effect nevertheless */
+    static AuditLine failed(
+            Event event, Caller caller, String method, Message request, String reason, boolean definite) {
+        String decision = definite ? "failed" : "unknown";
+        return new AuditLine(Instant.now(), event, caller, method, decision, request, 0, reason);
+    }
+
     static AuditLine refused(Event event, Caller caller, String method, String reason) {
-        return new AuditLine(Instant.now(), event, caller, method, "refused", null, 0, reason);
+        return new AuditLine(Instant.now(), event, caller, method, "refused", null, 0, cut(reason));
     }
 
-    private static String cut(String text) {
-        return text.substring(0, Math.min(text.length(), MOST_CHARACTERS));
+    String principal() {
+        return caller.principal().isEmpty() ? AccessTable.ANONYMOUS : cut(caller.principal());
     }
 
-    /** The text, with its end. */
+    /** The line, including its line break. */
     String text() {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = JSON.createGenerator(text)) {
-            json.writeStartObject();
-            json.writeStringField("time", time.truncatedTo(ChronoUnit.MILLIS).toString());
-            json.writeStringField("event", event.word);
-            json.writeStringField(
-                    "principal", caller.principal().isEmpty() ? AccessTable.ANONYMOUS : cut(caller.principal()));
+        return JsonLine.of(time, event.word, json -> {
+            json.writeStringField("principal", principal());
             json.writeStringField("address", caller.address());
             json.writeStringField("interface", caller.via());
-            json.writeStringField("method", method);
+            writeMethod(json);
             json.writeStringField("decision", decision);
             if (request != null) {
                 json.writeFieldName("what");
                 RequestNames.write(json, request);
+                if (event == Event.ACT && RequestNames.setsPassword(request)) {
+                    json.writeBooleanField("sets_password", true);
+                }
             }
             if (revision != 0) {
                 json.writeNumberField("revision", revision);
@@ -84,10 +86,23 @@ record AuditLine(
             if (!reason.isEmpty()) {
                 json.writeStringField("reason", cut(reason));
             }
-            json.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        });
+    }
+
+    /** The method is what the client called: its HTTP route, unless the route is only the JSON form of an etcd method. */
+    private void writeMethod(JsonGenerator json) throws IOException {
+        String route = caller.route();
+        boolean translated = !route.isEmpty() && !caller.via().equals(Caller.ETCD);
+        json.writeStringField("method", cut(translated ? route : method));
+        if (!route.isEmpty()) {
+            json.writeStringField("route", cut(route));
         }
-        return text.append('\n').toString();
+        if (translated && !method.equals(route)) {
+            json.writeStringField("rpc", cut(method));
+        }
+    }
+
+    private static String cut(String text) {
+        return text.substring(0, Math.min(text.length(), MAX_CHARACTERS));
     }
 }

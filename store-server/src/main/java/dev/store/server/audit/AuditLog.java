@@ -1,6 +1,7 @@
 package dev.store.server.audit;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -8,27 +9,34 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes lines in a thread of its own. Calls never wait for it: lines for which there is no room, or no disk, are lost, counted, and
- * told of in the log, in the node's status, and in the file itself once it can be written.
+ * Writes audit lines on its own thread, so that calls never wait for the disk. Lines that do not fit into the queue or onto the disk
+ * are lost. Their number is reported in the log, in the node's status, and in the file once it can be written again.
  */
 final class AuditLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
+
+    /** Lines beyond this many are dropped, except for administrative acts, which have as many places again. */
     static final int QUEUE = 10_000;
+
     private static final int AT_ONCE = 500;
 
     private final RotatedFile file;
-    private final BlockingQueue<AuditLine> queue = new ArrayBlockingQueue<>(QUEUE);
+    private final DenialLimiter limiter;
+    private final BlockingQueue<AuditLine> queue = new ArrayBlockingQueue<>(2 * QUEUE);
     private final AtomicLong lost = new AtomicLong();
     private final Thread writer = new Thread(this::run, "store-audit");
     private volatile boolean closed;
     private volatile @Nullable String failure;
 
-    AuditLog(RotatedFile file) {
+    /** @param limiter supplies the summaries of suppressed denials */
+    AuditLog(RotatedFile file, DenialLimiter limiter) {
+        this.limiter = limiter;
         this.file = file;
         writer.setDaemon(true);
     }
@@ -38,7 +46,8 @@ final class AuditLog implements AutoCloseable {
     }
 
     void add(AuditLine line) {
-        if (!queue.offer(line)) {
+        boolean hasRoom = line.event() == AuditLine.Event.ACT || queue.size() < QUEUE;
+        if (!hasRoom || !queue.offer(line)) {
             lost.incrementAndGet();
         }
     }
@@ -64,6 +73,7 @@ final class AuditLog implements AutoCloseable {
                     queue.drainTo(lines, AT_ONCE - 1);
                     write(lines);
                 }
+                append(limiter.takeDueSummary());
             } catch (InterruptedException e) {
                 return;
             } catch (RuntimeException e) {
@@ -71,24 +81,29 @@ final class AuditLog implements AutoCloseable {
             }
             lines.clear();
         }
+        append(limiter.takeSummary());
     }
 
     void write(List<AuditLine> lines) {
-        StringBuilder text = new StringBuilder();
-        long before = lost.get();
-        if (before > 0) {
-            text.append("{\"time\":\"" + lines.get(0).time() + "\",\"event\":\"lost\",\"lines\":" + before + "}\n");
+        append(lines.stream().map(AuditLine::text).collect(Collectors.joining()));
+    }
+
+    private void append(String lines) {
+        if (lines.isEmpty()) {
+            return;
         }
-        lines.forEach(line -> text.append(line.text()));
+        long before = lost.get();
+        String loss =
+                before == 0 ? "" : JsonLine.of(Instant.now(), "lost", json -> json.writeNumberField("lines", before));
         try {
-            file.append(text.toString());
+            file.append(loss + lines);
             lost.addAndGet(-before);
             if (failure != null || before > 0) {
                 LOG.warn("audit: written again, {} lines are lost", before);
             }
             failure = null;
         } catch (IOException e) {
-            lost.addAndGet(lines.size());
+            lost.addAndGet(lines.lines().count());
             if (failure == null) {
                 LOG.error(
                         "audit: the file cannot be written, the node goes on without: cause={} (expected: room on the disk,"

@@ -12,14 +12,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a request is about, without what it brings: only fields that are known to name something are written, so that no value,
- * password or token gets out by a field that is added later.
+ * Writes the subject of a request: its numbers, flags and names. Strings and bytes need to be on a list, so that a field added
+ * later cannot leak a value, a password or a token.
  */
 final class RequestNames {
     private static final int MOST_CHARACTERS = 512;
     private static final int MOST_ITEMS = 100;
     private static final int DEEPEST = 8;
 
+    /** The string and bytes fields that are written. */
     private static final Set<String> NAMES = Set.of(
             "namespace",
             "key",
@@ -27,37 +28,29 @@ final class RequestNames {
             "start",
             "end",
             "range_end",
-            "lease_id",
-            "ID",
             "name",
             "user",
             "role",
             "roles",
             "add_roles",
             "remove_roles",
-            "create",
-            "no_password",
-            "ttl_ms",
-            "mode",
-            "kind",
-            "actions",
-            "permType",
             "service",
             "node",
+            "id",
             "instance_id",
+            "address",
+            "check",
+            "default_version",
             "group",
             "entry",
-            "revision",
             "raft_endpoint",
             "client_endpoint",
-            "learner",
-            "isLearner",
             "peerURLs",
-            "targetID",
-            "action",
             "election",
-            "lock",
-            "physical");
+            "lock");
+
+    /** The numbers that are not written, because they let a client replay an operation or use a lock. */
+    private static final Set<String> HIDDEN_NUMBERS = Set.of("client_id", "sequence", "acknowledged_below", "token");
 
     private RequestNames() {}
 
@@ -66,12 +59,18 @@ final class RequestNames {
         write(json, request, DEEPEST);
     }
 
+    /** Whether a request carries a password. */
+    static boolean setsPassword(Message request) {
+        return request.getAllFields().keySet().stream()
+                .anyMatch(field -> field.getJavaType() == FieldDescriptor.JavaType.STRING
+                        && field.getName().endsWith("password"));
+    }
+
     private static void write(JsonGenerator json, Message message, int deep) throws IOException {
         json.writeStartObject();
         for (Map.Entry<FieldDescriptor, Object> field : message.getAllFields().entrySet()) {
             FieldDescriptor what = field.getKey();
-            boolean nested = what.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
-            if (what.isMapField() || (nested ? deep == 0 : !NAMES.contains(what.getName()))) {
+            if (!isWritten(what, deep)) {
                 continue;
             }
             json.writeFieldName(what.getName());
@@ -87,6 +86,14 @@ final class RequestNames {
             }
         }
         json.writeEndObject();
+    }
+
+    private static boolean isWritten(FieldDescriptor field, int deep) {
+        return switch (field.getJavaType()) {
+            case MESSAGE -> deep > 0 && !field.isMapField();
+            case STRING, BYTE_STRING -> NAMES.contains(field.getName());
+            case INT, LONG, FLOAT, DOUBLE, BOOLEAN, ENUM -> !HIDDEN_NUMBERS.contains(field.getName());
+        };
     }
 
     private static void item(JsonGenerator json, Object item, int deep) throws IOException {

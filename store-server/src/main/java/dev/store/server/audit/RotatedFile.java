@@ -12,7 +12,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A file that only its owner reads, and that is put aside when it has grown: as FILE.1, the one before as FILE.2, and so on. */
+/** An owner-only file that is rotated by size: FILE becomes FILE.1, FILE.1 becomes FILE.2, and the oldest is deleted. */
 final class RotatedFile implements AutoCloseable {
     private static final Set<PosixFilePermission> OWNER =
             Set.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
@@ -20,12 +20,24 @@ final class RotatedFile implements AutoCloseable {
     private final Path file;
     private final long maxBytes;
     private final int files;
+    private final BeforeDeletion beforeDeletion;
     private @Nullable FileChannel channel;
 
-    /**
-     * @param files how many are kept, with the one that is written
-     */
+    /** Reads the oldest file before it is deleted. If it fails, the file stays. */
+    @FunctionalInterface
+    interface BeforeDeletion {
+        void read(Path oldest) throws IOException;
+    }
+
     RotatedFile(Path file, long maxBytes, int files) {
+        this(file, maxBytes, files, oldest -> {});
+    }
+
+    /**
+     * @param files how many files are kept, including the current one
+     */
+    RotatedFile(Path file, long maxBytes, int files, BeforeDeletion beforeDeletion) {
+        this.beforeDeletion = beforeDeletion;
         this.file = file;
         this.maxBytes = maxBytes;
         this.files = files;
@@ -76,8 +88,12 @@ final class RotatedFile implements AutoCloseable {
     }
 
     private void rotate() throws IOException {
+        Path oldest = files == 1 ? file : numbered(files - 1);
+        if (Files.exists(oldest)) {
+            beforeDeletion.read(oldest);
+            Files.delete(oldest);
+        }
         if (files == 1) {
-            Files.delete(file);
             return;
         }
         for (int i = files - 1; i > 1; i--) {

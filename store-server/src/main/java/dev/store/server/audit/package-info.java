@@ -1,4 +1,4 @@
-/** The audit log: what callers did and were refused, as lines of JSON in a file of its own. */
+/** The audit log: administrative acts, logins and denials, as JSON lines in a local file. */
 @NullMarked
 package dev.store.server.audit;
 

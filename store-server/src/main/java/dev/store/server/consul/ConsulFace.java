@@ -8,6 +8,8 @@ import dev.store.server.face.Ports;
 public final class ConsulFace implements Face {
     @Override
     public void open(Core core, Ports ports) {
-        ports.http().add((routes, store) -> routes.addBelow("/v1/", new ConsulService(store, ConsulRoutes.all())));
+        ports.http()
+                .add((routes, store) ->
+                        routes.addBelow("/v1/", "consul", new ConsulService(store, ConsulRoutes.all())));
     }
 }

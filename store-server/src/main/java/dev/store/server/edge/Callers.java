@@ -18,6 +18,7 @@ import io.grpc.ServerTransportFilter;
 import io.grpc.inprocess.InProcessSocketAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,12 @@ record Callers(
         @Nullable FieldDescriptor operation) {
     /** Where somebody calls from for whom a part of this process calls; believed of nobody else. */
     static final Metadata.Key<String> FOR = Metadata.Key.of("store-for", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** The interface of the protocol adapter that makes a call. Like {@link #FOR}, it is trusted only within this process. */
+    static final Metadata.Key<String> INTERFACE = Metadata.Key.of("store-interface", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** The method and path of the HTTP request behind a call. It is trusted only within this process. */
+    static final Metadata.Key<String> ROUTE = Metadata.Key.of("store-route", Metadata.ASCII_STRING_MARSHALLER);
 
     private static final Attributes.Key<Gate> GATE = Attributes.Key.create("store-gate");
     private static final Attributes.Key<String> ADDRESS = Attributes.Key.create("store-address");
@@ -82,7 +89,14 @@ record Callers(
 
     /** Whoever makes a call without having proved who it is. */
     Caller unknown(ServerCall<?, ?> call, Metadata headers) {
-        return Caller.anonymous(address(call, headers), via).tracedBy(TracingInterceptor.span(call.getAttributes()));
+        Attributes transport = call.getAttributes();
+        Caller caller = Caller.anonymous(address(call, headers), via).tracedBy(TracingInterceptor.span(transport));
+        if (!(transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InProcessSocketAddress)) {
+            return caller;
+        }
+        return caller.through(
+                Objects.requireNonNullElse(headers.get(INTERFACE), via),
+                Objects.requireNonNullElse(headers.get(ROUTE), ""));
     }
 
     /** The same for a call that is made to prove who it is. */

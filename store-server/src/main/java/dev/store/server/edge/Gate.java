@@ -80,6 +80,13 @@ public final class Gate {
          * @param revision that the answer names; 0 if it names none
          */
         void done(Caller caller, Rule.Noted noted, String method, Message request, long revision);
+
+        /**
+         * A request failed for another reason than a missing permission.
+         *
+         * @param definite false if the request may have taken effect nevertheless
+         */
+        void failed(Caller caller, Rule.Noted noted, String method, Message request, String reason, boolean definite);
     }
 
     Gate(Supplier<AccessTable> access, Supplier<CompletableFuture<?>> catchUp, LongSupplier clockMs) {

@@ -38,6 +38,12 @@ public final class GrpcPort {
     /** Header that names the address for which a part of this process makes a call. */
     public static final Metadata.Key<String> FOR = Callers.FOR;
 
+    /** Header with which a protocol adapter of this process names its interface. */
+    public static final Metadata.Key<String> INTERFACE = Callers.INTERFACE;
+
+    /** Header with which a protocol adapter of this process names the HTTP request that it serves. */
+    public static final Metadata.Key<String> ROUTE = Callers.ROUTE;
+
     /** How often members ping each other on this port. */
     public static final Duration MEMBERS_PING = Duration.ofSeconds(10);
 

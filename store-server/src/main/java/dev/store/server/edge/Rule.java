@@ -33,7 +33,11 @@ public record Rule<Q>(Check<? super Q> check, Predicate<? super Q> shows, boolea
         /** They change what is stored. */
         AS_CHANGE,
         /** They change who may do what, or how the cluster is run. */
-        AS_ACT
+        AS_ACT,
+        /** They exchange a password for a token. */
+        AS_LOGIN,
+        /** They revoke the caller's own token. */
+        AS_LOGOUT
     }
 
     /** For what changes something, or, by the request, only shows it. */
@@ -63,7 +67,12 @@ public record Rule<Q>(Check<? super Q> check, Predicate<? super Q> shows, boolea
 
     /** For logging in. */
     public static <Q> Rule<Q> login() {
-        return new Rule<>(PUBLIC, request -> false, false, Noted.NEVER, true);
+        return new Rule<>(PUBLIC, request -> false, false, Noted.AS_LOGIN, true);
+    }
+
+    /** For logging out. */
+    public static <Q> Rule<Q> logout() {
+        return new Rule<>(PUBLIC, request -> false, false, Noted.AS_LOGOUT);
     }
 
     /** For what everybody may ask who has any right at all. */

@@ -21,6 +21,7 @@ public final class EurekaFace implements Face {
         ports.http()
                 .add((routes, store) -> routes.addBelow(
                         EurekaService.PATH,
+                        "eureka",
                         new EurekaService(store, applications, changes, core.gate(), core.records())));
     }
 }

@@ -22,8 +22,10 @@ import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import io.netty.util.AttributeKey;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +37,7 @@ public final class Calls implements AutoCloseable {
     /** What requests come through that are no calls of a gRPC service. */
     private static final String HTTP = "http";
 
+    private static final AttributeKey<String> INTERFACE = AttributeKey.valueOf("store-interface");
     private static final int LIMIT_SECONDS = 10;
     private static final Map<String, Metadata.Key<String>> SPAN = Stream.of("traceparent", "tracestate")
             .collect(Collectors.toUnmodifiableMap(
@@ -55,7 +58,7 @@ public final class Calls implements AutoCloseable {
     public Channel by(ServiceRequestContext request) {
         Origin caller = Origin.of(request);
         Metadata who = proof(request);
-        who.put(GrpcPort.FOR, caller.address());
+        putOrigin(request, who);
         putSpan(request, who);
         if (caller.certificateName() != null) {
             who.put(CertificateName.HEADER, caller.certificateName());
@@ -96,7 +99,7 @@ public final class Calls implements AutoCloseable {
     /** Exchanges a password for a token, for who sent a request. */
     CompletableFuture<LoginResponse> logIn(ServiceRequestContext request, LoginRequest login) {
         Metadata from = new Metadata();
-        from.put(GrpcPort.FOR, Origin.of(request).address());
+        putOrigin(request, from);
         return call(
                 ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(from)),
                 AccessGrpc.getLoginMethod(),
@@ -117,12 +120,33 @@ public final class Calls implements AutoCloseable {
     public CompletableFuture<Caller> admit(ServiceRequestContext request, Demand demand) {
         Origin caller = Origin.of(request);
         PermissionChecks.markChecked(request);
+        String route = route(request);
         return gate.admit(
                 proof(request),
                 caller.certificateName(),
-                Caller.anonymous(caller.address(), HTTP),
-                request.method() + " " + request.path(),
+                Caller.anonymous(caller.address(), HTTP).through(via(request), route),
+                route,
                 demand);
+    }
+
+    /** Names the interface that a request belongs to, for the audit log and for the records that the request writes. */
+    static void setInterface(ServiceRequestContext request, String via) {
+        request.setAttr(INTERFACE, via);
+    }
+
+    private static String via(ServiceRequestContext request) {
+        return Objects.requireNonNullElse(request.attr(INTERFACE), HTTP);
+    }
+
+    /** The query is left out, because it may hold a token. */
+    private static String route(ServiceRequestContext request) {
+        return request.method() + " " + request.path();
+    }
+
+    private static void putOrigin(ServiceRequestContext request, Metadata headers) {
+        headers.put(GrpcPort.FOR, Origin.of(request).address());
+        headers.put(GrpcPort.INTERFACE, via(request));
+        headers.put(GrpcPort.ROUTE, route(request));
     }
 
     private static Metadata proof(ServiceRequestContext request) {

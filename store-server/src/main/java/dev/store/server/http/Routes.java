@@ -65,9 +65,16 @@ public final class Routes {
         return this;
     }
 
-    /** Adds all paths that begin with a prefix, which ends with a slash. */
-    public Routes addBelow(String prefix, HttpService service) {
-        server.service("prefix:" + prefix, service.decorate(this::guard));
+    /**
+     * Adds all paths that begin with a prefix, which ends with a slash.
+     *
+     * @param via the name of the interface in the audit log and in {@code from_interface}
+     */
+    public Routes addBelow(String prefix, String via, HttpService service) {
+        server.service("prefix:" + prefix, service.decorate(this::guard).decorate((guarded, context, request) -> {
+            Calls.setInterface(context, via);
+            return guarded.serve(context, request);
+        }));
         paths.add(prefix + "…");
         return this;
     }

@@ -17,17 +17,20 @@ public record AuditSettings(Optional<Path> file, boolean changes, long maxSizeBy
             "file",
             Kind.optional(Kind.FOLDER),
             "",
-            "File that gets a line of JSON for each change of rights, refused call, failed login and administrative act."
-                    + " Empty: none is written.");
+            "File that gets a JSON line for each administrative act, snapshot, login and denied call."
+                    + " Empty: no audit log.");
     private static final Setting<Boolean> CHANGES = SECTION.setting(
             "changes", Kind.SWITCH, "false", "Whether audit.file also gets a line for each change, without values.");
     private static final Setting<Long> MAX_SIZE = SECTION.setting(
             "max-size",
             Kind.size("64KiB", "16GiB"),
             "100MiB",
-            "Size from which on audit.file is put aside as FILE.1, and another one begun.");
-    private static final Setting<Integer> FILES =
-            SECTION.setting("files", Kind.number(1, 1_000), "10", "Files that are kept, with the one that is written.");
+            "Size at which audit.file is renamed to FILE.1 and a new file is started.");
+    private static final Setting<Integer> FILES = SECTION.setting(
+            "files",
+            Kind.number(1, 1_000),
+            "10",
+            "Number of audit files to keep, including the current one. Acts from older files move to FILE.acts.");
 
     AuditSettings(Values values) {
         this(values.get(FILE), values.get(CHANGES), values.get(MAX_SIZE), values.get(FILES));

@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AuditLogTest {
     private static final Caller ALICE =
@@ -106,7 +108,7 @@ class AuditLogTest {
     void whatCannotBeWrittenIsCountedAndToldOnceItCan() throws IOException {
         Path file = folder.resolve("folder/audit.json");
         Files.createDirectories(file);
-        AuditLog log = new AuditLog(new RotatedFile(file, 1_000_000, 2));
+        AuditLog log = log(file);
         log.write(List.of(line(), line()));
 
         assertThat(log.problem())
@@ -121,7 +123,7 @@ class AuditLogTest {
 
     @Test
     void whatComesFasterThanItIsWrittenIsCountedAndNobodyWaits() {
-        AuditLog log = new AuditLog(new RotatedFile(folder.resolve("audit.json"), 1_000_000, 2));
+        AuditLog log = log(folder.resolve("audit.json"));
 
         for (int i = 0; i < AuditLog.QUEUE + 3; i++) {
             log.add(line());
@@ -129,6 +131,50 @@ class AuditLogTest {
 
         assertThat(log.problem())
                 .hasValueSatisfying(problem -> assertThat(problem).contains("3 lines are lost"));
+    }
+
+    @Test
+    void anActIsQueuedEvenIfOtherLinesHaveFilledTheQueue() {
+        Path file = folder.resolve("audit.json");
+        try (AuditLog log = log(file)) {
+            for (int i = 0; i < 3 * AuditLog.QUEUE; i++) {
+                log.add(line());
+            }
+            log.add(act("bob"));
+
+            assertThat(log.problem()).hasValueSatisfying(problem -> assertThat(problem)
+                    .contains(2 * AuditLog.QUEUE + " lines are lost"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void rotationKeepsEveryActOnceWhateverElseIsWritten(int files) throws IOException {
+        Path file = folder.resolve("audit.json");
+        ActArchive archive = new ActArchive(file, 4_096, files);
+        try (RotatedFile rotated = new RotatedFile(file, 4_096, files, archive::keepActsOf)) {
+            for (int i = 0; i < 12; i++) {
+                rotated.append(act("user" + i).text());
+                for (int denial = 0; denial < 100; denial++) {
+                    rotated.append(AuditLine.refused(AuditLine.Event.REFUSED, ALICE, "m", ",\"event\":\"act\"")
+                            .text());
+                }
+            }
+        }
+
+        Path acts = folder.resolve("audit.json.acts");
+        assertThat(Files.readAllLines(acts)).hasSize(12).allMatch(line -> line.contains("\"name\":\"user"));
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(acts)))
+                .isEqualTo("rw-------");
+    }
+
+    private static AuditLog log(Path file) {
+        return new AuditLog(new RotatedFile(file, 1_000_000, 2), new DenialLimiter(1_000_000, System::nanoTime));
+    }
+
+    private static AuditLine act(String user) {
+        ChangeUserRequest change = ChangeUserRequest.newBuilder().setName(user).build();
+        return AuditLine.done(AuditLine.Event.ACT, ALICE, "m", change, 1);
     }
 
     private static AuditLine line() {

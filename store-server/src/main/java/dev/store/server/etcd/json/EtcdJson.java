@@ -11,6 +11,9 @@ import dev.store.server.http.Routes;
 
 /** The routes of etcd's JSON gateway. */
 public final class EtcdJson implements Guest {
+    /** JSON is one more encoding of the same interface as etcd over gRPC. */
+    private static final String INTERFACE = "etcd";
+
     private final String version;
 
     /** @param version what {@code /version} answers */
@@ -25,7 +28,7 @@ public final class EtcdJson implements Guest {
                         (context, request) -> request.method() == HttpMethod.GET
                                 ? HttpResponse.of(HttpStatus.OK, MediaType.JSON, version)
                                 : HttpErrors.notAllowed(HttpMethod.GET))
-                .addBelow("/v3/", new EtcdGateway(store))
-                .addBelow("/v3beta/", new EtcdGateway(store));
+                .addBelow("/v3/", INTERFACE, new EtcdGateway(store))
+                .addBelow("/v3beta/", INTERFACE, new EtcdGateway(store));
     }
 }

@@ -1,0 +1,72 @@
+package dev.store.server.rights;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.store.api.v1.QuotasGrpc;
+import dev.store.api.v1.SetQuotaRequest;
+import dev.store.server.testing.TestCluster;
+import dev.store.server.testing.TestRights;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** A node that enforces access control and writes an audit log. */
+final class AuditedNode implements AutoCloseable {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final Path file;
+    private final TestCluster cluster;
+    private final TestRights rights;
+    private int markers;
+    private int linesRead;
+
+    AuditedNode(Path folder) throws IOException {
+        file = folder.resolve("audit.json");
+        cluster = TestCluster.start(
+                folder.resolve("data"), 1, Map.of("audit.file", file.toString(), "audit.changes", "true"));
+        rights = TestRights.enforce(node());
+    }
+
+    TestCluster.Node node() {
+        return cluster.node(0);
+    }
+
+    TestRights rights() {
+        return rights;
+    }
+
+    /** The lines since the last call. Lines are written in order, so all have arrived once the line of a marker act has. */
+    List<JsonNode> newLines() throws IOException {
+        String marker = "marker-" + ++markers + "-end";
+        var unused = QuotasGrpc.newBlockingStub(rights.as("root"))
+                .setQuota(SetQuotaRequest.newBuilder().setNamespace(marker).build());
+        TestCluster.await("the audit line of " + marker, () -> {
+            String text = text();
+            return text.contains(marker) && text.endsWith("\n");
+        });
+        List<String> all = text().lines().toList();
+        List<String> fresh = all.subList(linesRead, all.size()).stream()
+                .filter(line -> !line.contains(marker))
+                .toList();
+        linesRead = all.size();
+        return JSON.readerFor(JsonNode.class)
+                .<JsonNode>readValues(String.join("\n", fresh))
+                .readAll();
+    }
+
+    private String text() {
+        try {
+            return Files.exists(file) ? Files.readString(file) : "";
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}
