@@ -60,7 +60,9 @@ public final class LogRetention {
         long start = files.isEmpty()
                 ? snapshotIndex + 1
                 : files.get(files.size() - 1).first();
-        long needed = needs.firstFrom(start) - 1;
+        // Ratis also needs the entry before the first one that it sends, for its term
+        // (LogAppender.shouldInstallSnapshot).
+        long needed = needs.firstFrom(start) - 2;
         if (needed >= wanted) {
             return wanted;
         }

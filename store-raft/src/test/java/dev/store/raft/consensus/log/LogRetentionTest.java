@@ -69,7 +69,9 @@ class LogRetentionTest {
         try (LogNeeds.Entry slow = needs.add(() -> 451);
                 LogNeeds.Entry present = needs.add(() -> 1_012);
                 LogNeeds.Entry gone = needs.add(() -> LogNeeds.NOTHING)) {
-            assertThat(retention.cut(SNAPSHOT, 100 * MIB)).isEqualTo(450);
+            assertThat(retention.cut(SNAPSHOT, 100 * MIB))
+                    .as("the entry before the first one wanted stays too")
+                    .isEqualTo(449);
         }
         assertThat(retention.cut(SNAPSHOT, 100 * MIB)).isEqualTo(SNAPSHOT);
     }
