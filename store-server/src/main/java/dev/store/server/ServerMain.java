@@ -24,6 +24,7 @@ public final class ServerMain {
 
     /** Runs the command; a node that was started keeps the process alive until it is stopped. */
     public static void main(String[] arguments) {
+        DnsCache.shorten();
         ExitCode code = new ServerMain(System.out, System.err, System.getenv()).run(List.of(arguments));
         System.out.flush();
         if (code != ExitCode.OK) {

@@ -3,6 +3,7 @@ package dev.store.raft.consensus;
 import dev.store.raft.SnapshotFile;
 import dev.store.raft.consensus.log.CommitIndexNote;
 import dev.store.raft.consensus.log.LogEnd;
+import dev.store.raft.consensus.replication.PeerMonitor;
 import dev.store.raft.consensus.snapshot.ArrivingSnapshots;
 import dev.store.raft.consensus.snapshot.SnapshotSchedule;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
@@ -45,6 +46,7 @@ final class Housekeeping {
                 () -> core.raft().division().getRaftLog().getLastCommittedIndex());
         every(500, mark::look);
         every(3_000, divergence::look);
+        every(500, new PeerMonitor(core.raft(), core.appenders(), core.options().timings())::check);
         every(1_000, core.disk()::look);
         every(1_000, core.status()::measure);
         every(2_000, new ArrivingSnapshots(core.options().dataFolder(), System::nanoTime)::look);

@@ -40,9 +40,30 @@ class RedialTest {
         assertThat(channel.dialed).isZero();
     }
 
+    @Test
+    void aConnectionAttemptThatHangsIsStartedAfresh() {
+        channel.state = ConnectivityState.CONNECTING;
+        redial.look();
+        now.addAndGet(Redial.CONNECT_TIMEOUT_NANOS - 1);
+        redial.look();
+        assertThat(channel.restarted).isZero();
+
+        now.addAndGet(Redial.PAUSE_NANOS);
+        redial.look();
+        redial.look();
+
+        assertThat(channel.restarted).isEqualTo(1);
+    }
+
     private static final class FakeChannel extends ManagedChannel {
         ConnectivityState state = ConnectivityState.IDLE;
         int dialed;
+        int restarted;
+
+        @Override
+        public void enterIdle() {
+            restarted++;
+        }
 
         @Override
         public ConnectivityState getState(boolean requestConnection) {

@@ -40,6 +40,9 @@ public final class LogTailRepair {
         for (Path file : Folders.list(logFolder)) {
             if (file.getFileName().toString().startsWith(OPEN_PREFIX)) {
                 last = repairFile(file, member);
+                // A killed process may have written entries without syncing them. Ratis counts all that it loads as
+                // synced.
+                Folders.syncOne(file);
             }
         }
         return last;

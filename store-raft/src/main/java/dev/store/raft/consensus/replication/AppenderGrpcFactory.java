@@ -1,6 +1,7 @@
 package dev.store.raft.consensus.replication;
 
 import dev.store.raft.consensus.transport.DurableVotes;
+import dev.store.raft.consensus.transport.GuardedServer;
 import dev.store.raft.consensus.transport.PeerCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,7 +20,7 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.jspecify.annotations.Nullable;
 
-/** Makes appenders that the {@link Appenders} know, and a port that answers with {@link DurableVotes}. */
+/** Makes appenders that the {@link Appenders} know, and a port with {@link DurableVotes} and a {@link GuardedServer}. */
 final class AppenderGrpcFactory extends GrpcFactory {
     private static final String KEY = "store.appenders";
     private static final String SERVER = "store.server";
@@ -67,6 +68,11 @@ final class AppenderGrpcFactory extends GrpcFactory {
         return parameters;
     }
 
+    /** The server behind its {@link GuardedServer}, once it was built with these parameters. */
+    static RaftServer guardedServer(Parameters parameters) {
+        return Objects.requireNonNull(parameters.get(SERVER, ServerReference.class).server, "server");
+    }
+
     @Override
     public SupportedRpcType getRpcType() {
         return SupportedRpcType.GRPC;
@@ -74,14 +80,15 @@ final class AppenderGrpcFactory extends GrpcFactory {
 
     @Override
     public GrpcServices newRaftServerRpc(RaftServer raftServer) {
+        RaftServer guarded = GuardedServer.of(raftServer);
         if (server != null) {
-            server.server = raftServer;
+            server.server = guarded;
         }
         // Ratis 3.3.0 has one setting for both sides of a connection; here a port takes both kinds.
         return dialing == null
-                ? super.newRaftServerRpc(raftServer)
+                ? super.newRaftServerRpc(guarded)
                 : GrpcServicesImpl.newBuilder()
-                        .setServer(raftServer)
+                        .setServer(guarded)
                         .setCustomizer(customizer)
                         .setServerSslContextForClient(dialing)
                         .build();

@@ -28,6 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
@@ -62,6 +63,7 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
     private final PeerExecutor appends;
     private final ElectionTimeouts elections;
     private final RaftServer server;
+    private final RaftServer guarded;
     private final RaftServer.Division division;
     private final PeerRoutes routes;
     private final KnownEndpoints endpoints;
@@ -85,14 +87,16 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
         MemberTls tls = others.tls();
         PeerCalls calls = new PeerCalls(recipientCheck, appends, tls == null ? null : new PeerEncryption(tls));
         this.elections = new ElectionTimeouts(options.timings());
+        Parameters parameters = AppenderGrpcFactory.parameters(appenders, calls);
         this.server = RaftServer.newBuilder()
                 .setServerId(self)
                 .setGroup(RaftGroup.valueOf(groupId, peers))
                 .setProperties(elections.atStart(RaftSettings.of(options, raftFolder.toFile())))
-                .setParameters(AppenderGrpcFactory.parameters(appenders, calls))
+                .setParameters(parameters)
                 .setStateMachineRegistry(id -> machine)
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
+        this.guarded = AppenderGrpcFactory.guardedServer(parameters);
         this.division = server.getDivision(groupId);
         this.routes = new PeerRoutes(server.getServerRpc());
         if (tls != null) {
@@ -128,8 +132,9 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
         ((JvmPauseMonitor) RatisInternals.read(server, server.getClass(), "pauseMonitor")).stop();
     }
 
+    /** The server, with the same guards that requests of other members pass. */
     public RaftServer server() {
-        return server;
+        return guarded;
     }
 
     public RaftPeerId self() {

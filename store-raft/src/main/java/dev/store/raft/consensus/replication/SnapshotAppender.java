@@ -6,6 +6,7 @@ import dev.store.raft.consensus.snapshot.PartBuffers;
 import dev.store.raft.consensus.snapshot.SnapshotParts;
 import dev.store.raft.consensus.snapshot.SnapshotPins;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
+import dev.store.raft.consensus.transport.PeerRoutes;
 import java.io.IOException;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.server.RaftServer;
@@ -28,6 +29,9 @@ class SnapshotAppender extends WakefulAppender {
 
     /** A follower that was silent for longer has gone; the log is not kept for it. */
     private static final long GONE_MILLIS = 3_000;
+
+    /** A transfer that fails sooner was refused; one that fails later may have timed out. */
+    private static final long STALLED_MILLIS = 5_000;
 
     private final PersistentState persistent;
     private final PartBuffers buffers = SnapshotParts.buffers();
@@ -83,6 +87,10 @@ class SnapshotAppender extends WakefulAppender {
         }
     }
 
+    boolean isSendingSnapshot() {
+        return sending >= 0;
+    }
+
     /** What comes after the snapshot that is on its way, or after what the follower has. */
     private long firstWanted() {
         long snapshot = sending;
@@ -113,7 +121,13 @@ class SnapshotAppender extends WakefulAppender {
                     getFollowerId(),
                     ended.parts().sentBytes(),
                     millis);
-        } else if (now - saidAt >= SAID_AGAIN_NANOS) {
+            return;
+        }
+        if (millis >= STALLED_MILLIS) {
+            // The next attempt would use the same connection, which may be dead.
+            new PeerRoutes(getServerRpc()).reconnect(getFollowerId());
+        }
+        if (now - saidAt >= SAID_AGAIN_NANOS) {
             saidAt = now;
             LOG.warn(
                     "snapshot at index {} did not reach member {}: broken off after {} ms and {} of {} bytes; tried again",

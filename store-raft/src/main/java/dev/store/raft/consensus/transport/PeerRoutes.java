@@ -63,12 +63,25 @@ public final class PeerRoutes {
     /** Has all members dialed again, each on a new connection. Returns at once. */
     public void renew() {
         for (Object entry : List.copyOf(entries.values())) {
-            RaftPeer member = dialed(entry);
-            Object replaced = replace(member);
-            if (replaced != null) {
-                // Waits for what is under way.
-                CLOSING.newThread(() -> close(replaced, member.getId())).start();
-            }
+            renew(dialed(entry));
+        }
+    }
+
+    /** Replaces the connections to a member that is silent, which also resolves its name again. Returns at once. */
+    public void reconnect(RaftPeerId member) {
+        Object entry = entries.get(member);
+        if (entry != null) {
+            RaftPeer peer = dialed(entry);
+            LOG.debug("member {} does not respond at {}; reconnecting", RaftIds.name(member), peer.getAddress());
+            renew(peer);
+        }
+    }
+
+    private void renew(RaftPeer member) {
+        Object replaced = replace(member);
+        if (replaced != null) {
+            // Closing waits some seconds for calls in flight.
+            CLOSING.newThread(() -> close(replaced, member.getId())).start();
         }
     }
 

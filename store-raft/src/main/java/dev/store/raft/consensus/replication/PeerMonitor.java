@@ -1,0 +1,74 @@
+package dev.store.raft.consensus.replication;
+
+import dev.store.raft.ReplicaOptions;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Watches what this member expects from the others, and reconnects to those that stay silent (see {@link SilentPeers}). A
+ * leader has two connections to each follower, for entries and for heartbeats, and either can die alone. A member without a
+ * leader expects votes from everyone.
+ */
+public final class PeerMonitor {
+    private static final Duration MIN_TIMEOUT = Duration.ofSeconds(5);
+
+    private final RaftPort raft;
+    private final Appenders appenders;
+    private final SilentPeers silent;
+
+    /** What a member is expected to deliver next. */
+    private enum Expected {
+        VOTE,
+        HEARTBEAT_REPLY,
+        ACKNOWLEDGEMENT
+    }
+
+    /** Something that is expected, and a value that changes when it arrives. */
+    private record Progress(Expected expected, Object position) {}
+
+    public PeerMonitor(RaftPort raft, Appenders appenders, ReplicaOptions.Timings timings) {
+        this.raft = raft;
+        this.appenders = appenders;
+        Duration timeout = timings.electionMax().compareTo(MIN_TIMEOUT) > 0 ? timings.electionMax() : MIN_TIMEOUT;
+        this.silent = new SilentPeers(timeout, System::nanoTime, raft.routes()::reconnect);
+    }
+
+    /** Checks all members; called about twice a second, by one thread. */
+    public void check() {
+        Set<RaftPeerId> awaited = new HashSet<>();
+        for (RaftPeer member : raft.members()) {
+            RaftPeerId id = member.getId();
+            Progress progress = id.equals(raft.self()) ? null : progress(id);
+            if (progress != null) {
+                awaited.add(id);
+                silent.expecting(id, progress);
+            }
+        }
+        silent.retain(awaited);
+    }
+
+    /** Null if nothing is expected of the member. */
+    private @Nullable Progress progress(RaftPeerId member) {
+        DivisionInfo self = raft.division().getInfo();
+        if (self.getLeaderId() == null) {
+            return self.isListener() ? null : new Progress(Expected.VOTE, 0);
+        }
+        // A snapshot transfer has a longer timeout of its own, and reconnects when it expires.
+        if (!(appenders.of(member) instanceof SnapshotAppender appender)
+                || !appender.isRunning()
+                || appender.isSendingSnapshot()) {
+            return null;
+        }
+        FollowerInfo follower = appender.getFollower();
+        long confirmed = Math.max(follower.getMatchIndex(), follower.getCommitIndex());
+        return confirmed < raft.division().getRaftLog().getNextIndex() - 1
+                ? new Progress(Expected.ACKNOWLEDGEMENT, confirmed)
+                : new Progress(Expected.HEARTBEAT_REPLY, follower.getLastRpcResponseTime());
+    }
+}

@@ -1,0 +1,55 @@
+package dev.store.raft.consensus.replication;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.apache.ratis.protocol.RaftPeerId;
+
+/**
+ * Decides when the connections to a member are replaced because nothing comes back over them.
+ *
+ * <p>A machine that disappears does not close its connections, and Linux keeps them for about 15 minutes. Ratis 3.3.0 sets no
+ * keepalive, and gRPC resolves a name again only when a connection ends, so a member that returns under its name at another
+ * address would stay cut off. A keepalive would not be enough: it does not end a connection that was accepted and never
+ * answered, and older members close connections that send pings.
+ *
+ * <p>Used by one thread.
+ */
+final class SilentPeers {
+    /** Repeated reconnects wait longer, up to this many timeouts, so that an overloaded member can finish its handshake. */
+    private static final int MAX_BACKOFF = 4;
+
+    private final long timeoutNanos;
+    private final LongSupplier nanoTime;
+    private final Consumer<RaftPeerId> reconnect;
+    private final Map<RaftPeerId, Silence> silences = new HashMap<>();
+
+    /** A member has shown the same progress since a point in time, during which it was reconnected so many times. */
+    private record Silence(Object progress, long sinceNanos, int reconnects) {}
+
+    SilentPeers(Duration timeout, LongSupplier nanoTime, Consumer<RaftPeerId> reconnect) {
+        this.timeoutNanos = timeout.toNanos();
+        this.nanoTime = nanoTime;
+        this.reconnect = reconnect;
+    }
+
+    /** Reports that something is expected of a member; {@code progress} is a value that changes when it arrives. */
+    void expecting(RaftPeerId member, Object progress) {
+        long now = nanoTime.getAsLong();
+        Silence silence = silences.get(member);
+        if (silence == null || !silence.progress.equals(progress)) {
+            silences.put(member, new Silence(progress, now, 0));
+        } else if (now - silence.sinceNanos >= timeoutNanos * Math.min(silence.reconnects + 1, MAX_BACKOFF)) {
+            silences.put(member, new Silence(progress, now, silence.reconnects + 1));
+            reconnect.accept(member);
+        }
+    }
+
+    /** Forgets all members except these. */
+    void retain(Set<RaftPeerId> members) {
+        silences.keySet().retainAll(members);
+    }
+}

@@ -1,0 +1,109 @@
+package dev.store.raft.consensus.transport;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The Ratis server as the Raft port sees it: a proxy that sends appends through {@link DurableAppends}. A gRPC interceptor
+ * cannot do this, because it never sees the completion of a request whose stream has broken.
+ */
+public final class GuardedServer implements InvocationHandler {
+    private final RaftServer server;
+    private final DurableAppends appends = new DurableAppends(new LocalFollower());
+    private volatile RaftServer.@Nullable Division division;
+
+    private GuardedServer(RaftServer server) {
+        this.server = server;
+    }
+
+    /** Wraps a server that has, or will have, exactly one Raft group. */
+    public static RaftServer of(RaftServer server) {
+        return (RaftServer) Proxy.newProxyInstance(
+                RaftServer.class.getClassLoader(), new Class<?>[] {RaftServer.class}, new GuardedServer(server));
+    }
+
+    @Override
+    public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
+        Object request = arguments == null ? null : arguments[0];
+        if (request instanceof AppendEntriesRequestProto append) {
+            CompletableFuture<AppendEntriesReplyProto> reply = appends.append(append);
+            return method.getReturnType() == CompletableFuture.class ? reply : reply.join();
+        }
+        if (request instanceof StartLeaderElectionRequestProto election) {
+            return startElection(election);
+        }
+        try {
+            return method.invoke(server, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getCause();
+        }
+    }
+
+    /**
+     * Unlike an election after a timeout, a requested election does not wait for appends in progress. One of the old leader
+     * could then truncate what this member has written as the new leader.
+     */
+    private StartLeaderElectionReplyProto startElection(StartLeaderElectionRequestProto request) throws IOException {
+        CompletableFuture<StartLeaderElectionReplyProto> reply = new CompletableFuture<>();
+        appends.betweenAppends().execute(() -> {
+            try {
+                reply.complete(server.startLeaderElection(request));
+            } catch (IOException | RuntimeException e) {
+                reply.completeExceptionally(e);
+            }
+        });
+        try {
+            return reply.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
+        }
+    }
+
+    private RaftServer.Division division() {
+        RaftServer.Division known = division;
+        if (known == null) {
+            try {
+                known = server.getDivision(server.getGroupIds().iterator().next());
+            } catch (IOException e) {
+                throw new UncheckedIOException("the Raft group has not started", e);
+            }
+            division = known;
+        }
+        return known;
+    }
+
+    private final class LocalFollower implements DurableAppends.Follower {
+        @Override
+        public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
+            return server.appendEntriesAsync(request);
+        }
+
+        @Override
+        public @Nullable TermIndex lastEntry() {
+            return division().getRaftLog().getLastEntryTermIndex();
+        }
+
+        @Override
+        public long flushIndex() {
+            return division().getRaftLog().getFlushIndex();
+        }
+
+        @Override
+        public long term() {
+            return division().getInfo().getCurrentTerm();
+        }
+    }
+}
