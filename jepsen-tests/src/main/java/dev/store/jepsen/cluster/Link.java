@@ -10,6 +10,9 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -31,6 +34,7 @@ public final class Link implements AutoCloseable {
     private final ServerSocket server;
     private final Supplier<InetSocketAddress> target;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+    private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private final AtomicLong held = new AtomicLong();
     private final AtomicLong resets = new AtomicLong();
     private final AtomicLong swallowed = new AtomicLong();
@@ -86,6 +90,17 @@ public final class Link implements AutoCloseable {
     /** Connections stay open, and what is sent over them is swallowed; new ones are accepted, and dead too. */
     public void die() {
         dead = true;
+    }
+
+    /** The open connections that carried something to the target within this time, the one with the most bytes first. */
+    public List<Connection> activeConnections(Duration within) {
+        connections.removeIf(Connection::isClosed);
+        Map<Connection, Long> bytes = new HashMap<>();
+        connections.stream().filter(one -> one.wasActive(within)).forEach(one -> bytes.put(one, one.bytes()));
+        return bytes.entrySet().stream()
+                .sorted(Map.Entry.<Connection, Long>comparingByValue().reversed())
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** Resets all connections. */
@@ -151,8 +166,11 @@ public final class Link implements AutoCloseable {
             near.setTcpNoDelay(true);
             far.setTcpNoDelay(true);
             sockets.add(far);
-            pipe(near, far);
-            pipe(far, near);
+            Connection connection = new Connection(near, () -> forget(near, far));
+            connections.removeIf(Connection::isClosed);
+            connections.add(connection);
+            pipe(near, far, connection);
+            pipe(far, near, connection);
         } catch (IOException e) {
             forget(near, far);
         }
@@ -160,22 +178,23 @@ public final class Link implements AutoCloseable {
 
     private record Chunk(ByteBuffer bytes, long dueNanos) {}
 
-    private void pipe(Socket from, Socket to) {
+    private void pipe(Socket from, Socket to, Connection connection) {
         BlockingQueue<Chunk> queue = new ArrayBlockingQueue<>(QUEUE);
-        daemon("jepsen-link-read", () -> read(from, to, queue));
+        daemon("jepsen-link-read", () -> read(from, to, queue, connection));
         daemon("jepsen-link-write", () -> write(from, to, queue));
     }
 
-    private void read(Socket from, Socket to, BlockingQueue<Chunk> queue) {
+    private void read(Socket from, Socket to, BlockingQueue<Chunk> queue, Connection connection) {
         byte[] buffer = new byte[CHUNK];
         try {
             InputStream in = from.getInputStream();
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-                if (dead) {
+                if (dead || connection.isDead()) {
                     swallowed.addAndGet(count);
                     continue;
                 }
-                queue.put(new Chunk(ByteBuffer.wrap(Arrays.copyOf(buffer, count)), System.nanoTime() + lateness()));
+                long due = System.nanoTime() + lateness() + connection.carry(from, count);
+                queue.put(new Chunk(ByteBuffer.wrap(Arrays.copyOf(buffer, count)), due));
             }
             queue.put(new Chunk(ByteBuffer.allocate(0), System.nanoTime() + lateness()));
         } catch (IOException e) {

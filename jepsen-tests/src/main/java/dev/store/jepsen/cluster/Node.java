@@ -143,6 +143,16 @@ public final class Node implements AutoCloseable {
         return required(gear.shim(), "shim");
     }
 
+    /** Whether it runs with a shim. */
+    public boolean hasShim() {
+        return gear.shim() != null;
+    }
+
+    /** The proxy before its Raft port; throws RigException if there is none. */
+    public Link raftLink() {
+        return required(gear.raftLink(), "proxy");
+    }
+
     /** The proxies before its ports; throws RigException if there are none. */
     public List<Link> links() {
         return List.of(required(gear.raftLink(), "proxy"), required(gear.clientLink(), "proxy"));

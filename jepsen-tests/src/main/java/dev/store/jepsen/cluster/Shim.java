@@ -14,7 +14,10 @@ import java.util.Map;
 
 /** A library preloaded into a node that moves its wall clock and hurts its syncs; built from {@code shim.c} by the run. */
 public final class Shim {
-    private static final int BYTES = 4096;
+    private static final int HEADER_BYTES = 4096;
+    /** One byte for each marker follows the header. */
+    private static final int MARKERS = 4 << 20;
+
     private static final int OFFSET = 0;
     private static final int STROBE = 8;
     private static final int DELAY = 16;
@@ -60,7 +63,7 @@ public final class Shim {
     static Shim create(Path library, Path control) {
         try (FileChannel channel = FileChannel.open(
                 control, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            MappedByteBuffer fields = channel.map(FileChannel.MapMode.READ_WRITE, 0, BYTES);
+            MappedByteBuffer fields = channel.map(FileChannel.MapMode.READ_WRITE, 0, HEADER_BYTES + MARKERS);
             fields.order(ByteOrder.nativeOrder());
             return new Shim(library, control, fields);
         } catch (IOException e) {
@@ -105,6 +108,19 @@ public final class Shim {
         for (int field : new int[] {OFFSET, STROBE, DELAY, ERRORS, LIE}) {
             fields.putLong(field, 0);
         }
+    }
+
+    /** A value by which {@link #hasSynced} recognizes a write in the Raft log. */
+    public static String marker(long number) {
+        if (number >= MARKERS) {
+            throw new RigException("marker " + number + " (expected: below " + MARKERS + "; use shorter runs)");
+        }
+        return "durable:" + number + ";";
+    }
+
+    /** Whether a sync of the node's Raft log that covered this {@link #marker} has succeeded. */
+    public boolean hasSynced(long number) {
+        return fields.get(HEADER_BYTES + Math.toIntExact(number)) != 0;
     }
 
     /** How often a wrong time was told. */

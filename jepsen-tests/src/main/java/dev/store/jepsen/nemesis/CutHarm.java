@@ -143,7 +143,7 @@ final class CutHarm {
         }
     }
 
-    private static void separate(Scene scene, List<Node> some, List<Node> others) {
+    static void separate(Scene scene, List<Node> some, List<Node> others) {
         for (Node a : some) {
             for (Node b : others) {
                 network(scene).cut(a, b);
@@ -160,13 +160,13 @@ final class CutHarm {
         return (now - before) + " packets dropped";
     }
 
-    private static long dropped(Scene scene) {
+    static long dropped(Scene scene) {
         return scene.cluster().live().stream()
                 .mapToLong(network(scene)::dropped)
                 .sum();
     }
 
-    private static Namespaces network(Scene scene) {
+    static Namespaces network(Scene scene) {
         return scene.cluster()
                 .namespaces()
                 .orElseThrow(() -> new RigException("the nodes are not in network namespaces"));

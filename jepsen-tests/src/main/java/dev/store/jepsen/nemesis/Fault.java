@@ -55,6 +55,12 @@ public enum Fault {
     RESET_LINKS(LinkHarm::reset, Need.LINKS),
     /** Connections to one node stay open and carry nothing. */
     DEAD_LINKS(LinkHarm::dead, Need.LINKS),
+    /** Two randomly chosen faults overlap. */
+    OVERLAP_TWO(CombinedFaults::two, Need.values()),
+    /** Three randomly chosen faults overlap. */
+    OVERLAP_THREE(CombinedFaults::three, Need.values()),
+    /** Entries are sent twice to the only follower while its disk stalls; then it and the leader lose power. */
+    RESEND_TO_STALLED_DISK(CombinedFaults::resendToStalledDisk, Need.LINKS, Need.SHIMS, Need.DISKS),
     /** The wall clock of each node jumps by up to an hour either way. */
     JUMP_CLOCKS(ShimHarm::jump, Need.SHIMS),
     /** The wall clock of the leader jumps there and back once a second. */

@@ -49,6 +49,8 @@ public enum FaultGroup {
     LARGE(Fault.REPLACE_MEMBER, Fault.KILL_IN_SNAPSHOT, Fault.DELETE_MUCH, Fault.EXPIRE_MUCH),
     /** Clients are killed, read nothing, or are too many. */
     CLIENTS(Fault.KILL_CLIENT, Fault.STALL_CLIENT, Fault.CROWD),
+    /** Two or three faults at the same time, including faults of single connections. */
+    COMBINED(Fault.OVERLAP_TWO, Fault.OVERLAP_THREE, Fault.RESEND_TO_STALLED_DISK),
     /** The cluster is restored from a snapshot: only for workloads whose checkers know what may be gone then. */
     RESTORE(Fault.RESTORE_SNAPSHOT),
     /** The leader is killed, and nothing else: for campaigns. */

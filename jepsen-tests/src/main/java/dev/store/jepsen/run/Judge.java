@@ -9,6 +9,7 @@ import dev.store.jepsen.check.HoldersChecker;
 import dev.store.jepsen.check.LeaseChecker;
 import dev.store.jepsen.check.ListAppendChecker;
 import dev.store.jepsen.check.LivingOwnersChecker;
+import dev.store.jepsen.check.MajoritySyncChecker;
 import dev.store.jepsen.check.OneMeaningChecker;
 import dev.store.jepsen.check.Restores;
 import dev.store.jepsen.check.RightsChecker;
@@ -76,6 +77,8 @@ public final class Judge {
         // What was watched before a restore is no timeline of what is there after it.
         if (history.calls(Restores.CALL).isEmpty()) {
             verdicts.addAll(Histories.watchers(history));
+            // A restored cluster begins with a single voter, so the size of a majority is unknown there.
+            MajoritySyncChecker.check(calls).ifPresent(verdicts::add);
         }
         verdicts.add(members(history));
         return verdicts;

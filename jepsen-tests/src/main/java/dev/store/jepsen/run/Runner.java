@@ -214,7 +214,8 @@ public final class Runner {
                 all,
                 apart || needs.contains(Need.NAMESPACES),
                 needs.contains(Need.DISKS),
-                needs.contains(Need.SHIMS) || tampering.lyingSyncs(),
+                // The shim also records syncs, for the check of acknowledgements.
+                Need.SHIMS.obstacle().isEmpty() || tampering.lyingSyncs(),
                 needs.contains(Need.LINKS),
                 tampering.classes(),
                 size.hasState()

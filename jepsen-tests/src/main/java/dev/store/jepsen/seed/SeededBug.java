@@ -32,6 +32,12 @@ enum SeededBug {
                     "consensus/replication/RaftSettings",
                     "Log.setUnsafeFlushEnabled(p, false);",
                     "Log.setUnsafeFlushEnabled(p, true);")),
+    /** A follower acknowledges a re-sent entry that it has not synced, as Ratis 3.3.0 does without our guard. */
+    RESENT_ENTRY_NOT_SYNCED(
+            45,
+            WorkloadKind.SET,
+            FaultGroup.COMBINED,
+            raft("consensus/replication/AppenderGrpcFactory", "GuardedServer.of(raftServer)", "raftServer")),
     /** What was applied is written down now and then only, beside the data (etcd 13766). */
     APPLIED_INDEX_APART(
             WorkloadKind.BANK,

@@ -7,8 +7,10 @@ import dev.store.api.v1.PutRequest;
 import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeRequest;
 import dev.store.api.v1.RangeResponse;
+import dev.store.jepsen.check.MajoritySyncChecker;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.cluster.NodeClient;
+import dev.store.jepsen.cluster.Shim;
 import dev.store.jepsen.history.Recorder;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,17 +47,30 @@ public final class SetWorkload extends ClientsWorkload {
             return;
         }
         long element = elements.incrementAndGet();
-        Put put = Put.newBuilder().setKey(Caller.bytes(PREFIX + element)).build();
-        caller.change(
-                "add",
-                element,
-                Map.of(),
-                client -> Caller.Answer.at(
-                        element,
-                        client.kv(Caller.DEADLINE)
-                                .put(PutRequest.newBuilder().setPut(put).build())
-                                .getHeader()
-                                .getRevision()));
+        Put put = Put.newBuilder()
+                .setKey(Caller.bytes(PREFIX + element))
+                .setValue(Caller.bytes(Shim.marker(element)))
+                .build();
+        caller.change("add", element, Map.of(), client -> {
+            long revision = client.kv(Caller.DEADLINE)
+                    .put(PutRequest.newBuilder().setPut(put).build())
+                    .getHeader()
+                    .getRevision();
+            return Caller.Answer.of(element, facts(element, revision));
+        });
+    }
+
+    /** Facts about a write that was acknowledged just now, including the nodes that have synced it if they can tell. */
+    private Map<String, Object> facts(long element, long revision) {
+        if (!nodes.stream().allMatch(Node::hasShim)) {
+            return Map.of("revision", revision);
+        }
+        List<String> synced = nodes.stream()
+                .filter(node -> node.shim().hasSynced(element))
+                .map(Node::name)
+                .toList();
+        return Map.of("revision", revision, MajoritySyncChecker.SYNCED_ON, synced, MajoritySyncChecker.VOTERS, (long)
+                nodes.size());
     }
 
     private static Caller.Answer read(NodeClient client) {

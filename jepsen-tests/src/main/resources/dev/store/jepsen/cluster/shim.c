@@ -1,17 +1,27 @@
 /*
  * Preloaded into a node: moves its wall clock, and makes its disk slow, failing or lying. Steered through a file that the
  * rig and the node map, whose fields are numbers of 8 bytes. Monotonic clocks are left alone, as they are by a real jump.
+ *
+ * It also records which writes the node has synced. A client puts a marker "durable:NUMBER;" into a value; when a sync of the
+ * Raft log that covers the marker has succeeded, the byte with that number is set in the mapped file.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
+
+#define HEADER_BYTES 4096
+#define MARKERS (4 << 20)
+#define MARKER "durable:"
 
 struct control {
     volatile int64_t offset_ns;  /* added to the wall clock */
@@ -38,7 +48,7 @@ __attribute__((constructor)) static void attach(void) {
     if (path != NULL) {
         int fd = open(path, O_RDWR);
         if (fd >= 0) {
-            void *mapped = mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+            void *mapped = mmap(NULL, HEADER_BYTES + MARKERS, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
             close(fd);
             if (mapped != MAP_FAILED) control = mapped;
         }
@@ -89,6 +99,45 @@ time_t time(time_t *out) {
     return now.tv_sec;
 }
 
+/* The part of an open Raft log segment that a sync is about to cover, as a string; NULL for any other file. */
+static char *unsynced_log(int fd, size_t *length) {
+    static __thread ino_t last_file;
+    static __thread off_t last_end;
+    char link[64], path[4096] = "";
+    struct stat file;
+    snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
+    if (readlink(link, path, sizeof path - 1) <= 0 || !strstr(path, "/log_inprogress_") || fstat(fd, &file) != 0) return NULL;
+    /* The log's writer syncs up to its position. A sync through a fresh descriptor covers the whole file. */
+    off_t end = lseek(fd, 0, SEEK_CUR);
+    off_t start = file.st_ino == last_file && last_end <= end ? last_end : 0;
+    if (end <= 0) end = file.st_size;
+    last_file = file.st_ino;
+    last_end = end;
+    char *bytes = calloc(end - start + 1, 1);
+    ssize_t count = bytes == NULL ? -1 : pread(fd, bytes, end - start, start);
+    *length = count < 0 ? 0 : count;
+    return bytes;
+}
+
+static void record_markers(char *bytes, size_t length) {
+    char *end = bytes + length;
+    for (char *at = bytes; (at = memmem(at, end - at, MARKER, strlen(MARKER))) != NULL;) {
+        long number = strtol(at + strlen(MARKER), &at, 10);
+        if (*at == ';' && number >= 0 && number < MARKERS) ((volatile char *) control)[HEADER_BYTES + number] = 1;
+    }
+}
+
+static int sync_and_record(int (*real)(int), int fd) {
+    size_t length = 0;
+    char *bytes = unsynced_log(fd, &length);
+    int result = real(fd);
+    int error = errno;
+    if (result == 0 && bytes != NULL) record_markers(bytes, length);
+    free(bytes);
+    errno = error;
+    return result;
+}
+
 static int synced(int (*real)(int), int fd) {
     if (control != NULL) {
         int64_t delay = control->delay_ns;
@@ -110,6 +159,7 @@ static int synced(int (*real)(int), int fd) {
             __sync_fetch_and_add(&control->lied, 1);
             return 0;
         }
+        return sync_and_record(real, fd);
     }
     return real(fd);
 }

@@ -1,0 +1,61 @@
+package dev.store.jepsen.cluster;
+
+import java.net.Socket;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** One TCP connection through a {@link Link}, which can be delayed, reset or silenced without affecting the others. */
+public final class Connection {
+    private final Socket client;
+    private final Runnable reset;
+    private final AtomicLong bytes = new AtomicLong();
+    private volatile long activeAtNanos = System.nanoTime();
+    private volatile long delayNanos;
+    private volatile boolean dead;
+
+    Connection(Socket client, Runnable reset) {
+        this.client = client;
+        this.reset = reset;
+    }
+
+    /** Delays everything that the client sends from now on. */
+    public void delay(Duration by) {
+        delayNanos = by.toNanos();
+    }
+
+    /** Closes both ends with a reset. */
+    public void reset() {
+        reset.run();
+    }
+
+    /** Drops all data from now on, and keeps both ends open. */
+    public void die() {
+        dead = true;
+    }
+
+    /** Counts bytes that were read from one end, and returns by how many nanoseconds they are to be delayed. */
+    long carry(Socket from, int count) {
+        if (!from.equals(client)) {
+            return 0;
+        }
+        bytes.addAndGet(count);
+        activeAtNanos = System.nanoTime();
+        return delayNanos;
+    }
+
+    long bytes() {
+        return bytes.get();
+    }
+
+    boolean wasActive(Duration within) {
+        return System.nanoTime() - activeAtNanos < within.toNanos();
+    }
+
+    boolean isDead() {
+        return dead;
+    }
+
+    boolean isClosed() {
+        return client.isClosed();
+    }
+}

@@ -1,0 +1,95 @@
+package dev.store.jepsen.nemesis;
+
+import dev.store.jepsen.cluster.Connection;
+import dev.store.jepsen.cluster.NoBiteException;
+import dev.store.jepsen.cluster.Node;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Faults that overlap in time. Some defects need several at once, and never show when they come one after the other. */
+final class CombinedFaults {
+    private static final Duration STALL = Duration.ofSeconds(60);
+    private static final Duration IN_FLIGHT = Duration.ofMillis(600);
+    private static final int RESETS = 3;
+
+    private CombinedFaults() {}
+
+    static String two(Scene scene) {
+        return overlap(scene, 2);
+    }
+
+    static String three(Scene scene) {
+        return overlap(scene, 3);
+    }
+
+    /** Starts random disruptions one after the other, lets them last together, and ends them in random order. */
+    private static String overlap(Scene scene, int count) {
+        List<Disruption> all = new ArrayList<>(List.of(Disruption.values()));
+        Collections.shuffle(all, scene.random());
+        List<Disruption.Started> started = new ArrayList<>();
+        try {
+            for (Disruption next : all.subList(0, count).stream().sorted().toList()) {
+                started.add(next.start(scene, scene.anyNode()));
+                scene.last(0, 1_000);
+            }
+            scene.last(1_000, 3_000);
+            return started.stream().map(Disruption.Started::description).collect(Collectors.joining(", while "));
+        } finally {
+            Collections.shuffle(started, scene.random());
+            for (Disruption.Started each : started) {
+                each.end().run();
+                scene.last(0, 1_000);
+            }
+        }
+    }
+
+    /**
+     * Leaves the leader with a bare majority, in which one follower's disk stalls. Entries to that follower are delayed while
+     * its other connection is reset, so the leader sends them twice. Then both lose power, and the others form a majority
+     * without the old leader. A write that was acknowledged during the stall is lost at that point.
+     */
+    static String resendToStalledDisk(Scene scene) {
+        Node leader = scene.cluster().leader();
+        List<Node> followers = scene.shuffled();
+        followers.remove(leader);
+        Node stalled = followers.get(0);
+        List<Node> absent = followers.subList(1, 1 + followers.size() / 2);
+        absent.forEach(Node::kill);
+        scene.last(300, 800);
+        long delayed = stalled.shim().delayed();
+        int resets = stallAndReset(scene, stalled);
+        List.of(leader, stalled).parallelStream().forEach(Node::kill);
+        stalled.shim().heal();
+        String power = leader.losePower() + "; " + stalled.losePower();
+        stalled.start();
+        absent.forEach(Node::start);
+        String successor = scene.anotherLeads(leader);
+        leader.start();
+        if (resets == 0 || stalled.shim().delayed() == delayed) {
+            throw new NoBiteException("no connection to " + stalled + " was reset while its disk stalled");
+        }
+        return resets + " connections to " + stalled.name() + " reset while its disk stalled and "
+                + ProcessHarm.names(absent) + " was down; it and " + leader.name() + " lost power (" + power + "), "
+                + successor;
+    }
+
+    /** Stalls the disk, delays the connection that carries entries, and resets the others. Returns how many it has reset. */
+    private static int stallAndReset(Scene scene, Node follower) {
+        int resets = 0;
+        for (int i = 0; i < RESETS; i++) {
+            List<Connection> active = follower.raftLink().activeConnections(Scene.HEAL);
+            active.stream().limit(1).forEach(entries -> entries.delay(IN_FLIGHT));
+            follower.shim().slowSyncs(STALL);
+            scene.last(50, 200);
+            for (Connection other : active.subList(Math.min(1, active.size()), active.size())) {
+                other.reset();
+                resets++;
+            }
+            scene.last(1_000, 1_500);
+        }
+        return resets;
+    }
+}
