@@ -3,17 +3,22 @@ package dev.store.spring;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.cloud.context.scope.refresh.RefreshScopeRefreshedEvent;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.env.Environment;
 
 /** A small application. */
 @Configuration
 @EnableAutoConfiguration
-@EnableConfigurationProperties(Payments.Limits.class)
+@EnableConfigurationProperties({Payments.Limits.class, Payments.FixedLimits.class})
 class Payments {
     private final Limits limits;
     private final BlockingQueue<Integer> changes = new LinkedBlockingQueue<>();
@@ -43,6 +48,18 @@ class Payments {
         public void setCurrency(String currency) {
             this.currency = currency;
         }
+    }
+
+    /** The same settings as a record, which Spring Cloud cannot refresh. */
+    @ConfigurationProperties("limits")
+    record FixedLimits(int max) {}
+
+    /** The way to keep a record current that docs/spring.md recommends. */
+    @Bean
+    @RefreshScope
+    Supplier<FixedLimits> currentLimits(Environment environment) {
+        FixedLimits bound = Binder.get(environment).bindOrCreate("limits", FixedLimits.class);
+        return () -> bound;
     }
 
     @EventListener

@@ -2,12 +2,18 @@ package dev.store.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.store.api.locks.HeldLock;
 import dev.store.api.locks.LockClient;
+import dev.store.spring.config.ConfigRefresher;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
@@ -41,6 +47,11 @@ class StarterIT {
                 assertThat(context.getBean("storeHealthIndicator", HealthIndicator.class)
                                 .health())
                         .matches(health -> health.getStatus().equals(Status.UP));
+                Supplier<?> currentLimits = context.getBean("currentLimits", Supplier.class);
+                assertThat(currentLimits.get()).isEqualTo(new Payments.FixedLimits(100));
+                ListAppender<ILoggingEvent> log = new ListAppender<>();
+                log.start();
+                ((Logger) LoggerFactory.getLogger(ConfigRefresher.class)).addAppender(log);
 
                 cluster.run("config", "publish", "spring/payments-prod.properties", "limits.max=200");
                 assertThat(payments.nextMax()).isEqualTo(200);
@@ -48,6 +59,15 @@ class StarterIT {
                 cluster.run(
                         "config", "publish", "spring/payments-prod.properties", "limits.max=300", "--timeout", "1m");
                 assertThat(payments.nextMax()).isEqualTo(300);
+                assertThat(currentLimits.get()).isEqualTo(new Payments.FixedLimits(300));
+                assertThat(context.getBean(Payments.FixedLimits.class).max()).isEqualTo(100);
+                // The appender adds lines while it holds its own lock.
+                synchronized (log) {
+                    assertThat(log.list)
+                            .extracting(ILoggingEvent::getFormattedMessage)
+                            .anyMatch(line -> line.contains("FixedLimits keeps its old values of [limits.max]"))
+                            .noneMatch(line -> line.contains("$Limits"));
+                }
 
                 isFound(context);
                 try (HeldLock lock =

@@ -1,10 +1,11 @@
 package dev.store.spring.config;
 
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
@@ -13,7 +14,10 @@ import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Has beans bound anew when an entry changes: those with {@code @ConfigurationProperties} or {@code @RefreshScope}. */
+/**
+ * Refreshes the beans with {@code @ConfigurationProperties} or {@code @RefreshScope} when an entry changes, and warns about
+ * constructor-bound properties, which keep their values.
+ */
 public final class ConfigRefresher implements ApplicationListener<ApplicationReadyEvent>, DisposableBean {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigRefresher.class);
 
@@ -22,7 +26,7 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
 
     private final FollowedEntries entries;
     private final ContextRefresher refresher;
-    private volatile BooleanSupplier running = () -> false;
+    private volatile @Nullable ConfigurableApplicationContext context;
     private final AtomicBoolean planned = new AtomicBoolean();
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(work -> {
         Thread made = new Thread(work, "store-config-refresh");
@@ -38,8 +42,7 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
 
     @Override
     public void onApplicationEvent(ApplicationReadyEvent event) {
-        ConfigurableApplicationContext context = event.getApplicationContext();
-        running = context::isActive;
+        context = event.getApplicationContext();
         entries.onChange(this::plan);
         if (entries.haveChanged()) {
             plan();
@@ -54,13 +57,21 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
 
     private void refresh() {
         planned.set(false);
-        if (!running.getAsBoolean()) {
+        ConfigurableApplicationContext running = context;
+        if (running == null || !running.isActive()) {
             return;
         }
         try {
-            LOG.info("configuration has changed: {}", refresher.refresh());
+            Set<String> keys = refresher.refresh();
+            LOG.info("configuration has changed: {}", keys);
+            ImmutableProperties.missed(running, keys)
+                    .forEach((bean, missed) -> LOG.warn(
+                            "{} keeps its old values of {} until the application restarts, because Spring Cloud cannot"
+                                    + " refresh records or constructor-bound classes; use a class with setters",
+                            bean,
+                            missed));
         } catch (RuntimeException e) {
-            if (running.getAsBoolean()) {
+            if (running.isActive()) {
                 LOG.error("configuration has changed, and cannot be taken over; the application goes on as it is", e);
             }
         }
