@@ -63,7 +63,8 @@ public final class LockClient {
     }
 
     private Awaited<HeldLock> ask(LockSpec spec) {
-        SharedLease shared = lease(spec.ttl());
+        // A named owner may ask again for a lock that it holds, and must then use the same lease.
+        SharedLease shared = spec.owner() == null ? lease(spec.ttl()).withRoom() : lease(spec.ttl());
         String owner = owner(spec);
         Awaited<HeldLock> asked = new Awaited<>();
         var unused = shared.use().whenComplete((lease, failure) -> {

@@ -1,5 +1,6 @@
 package dev.store.api.locks;
 
+import dev.store.api.Limits;
 import dev.store.api.client.Lease;
 import dev.store.api.client.StoreClient;
 import dev.store.api.error.ErrorCode;
@@ -18,17 +19,32 @@ import org.jspecify.annotations.Nullable;
  * lives, and replaced when it is lost.
  */
 final class SharedLease {
+    /** A lock attaches two keys to its lease. The rest of the lease's limit is slack for concurrent requests. */
+    private static final int USERS_MAX = Limits.LEASE_KEYS * 2 / 5;
+
     private final StoreClient store;
     private final Duration ttl;
     private @Nullable CompletableFuture<Lease> lease;
     private final Map<Long, Set<Consumer<StoreException>>> listeners = new HashMap<>();
     private final Map<Long, StoreException> losses = new HashMap<>();
+    private @Nullable SharedLease overflow;
     private int users;
     private long uses;
 
     SharedLease(StoreClient store, Duration ttl) {
         this.store = store;
         this.ttl = ttl;
+    }
+
+    /** Returns this lease, or another one with the same time to live if this one has no room for more locks. */
+    synchronized SharedLease withRoom() {
+        if (users < USERS_MAX) {
+            return this;
+        }
+        if (overflow == null) {
+            overflow = new SharedLease(store, ttl);
+        }
+        return overflow.withRoom();
     }
 
     /** Takes a share; {@link #release} must follow. */

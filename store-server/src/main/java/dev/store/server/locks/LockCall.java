@@ -52,6 +52,14 @@ final class LockCall extends WaitingCall<LockResponse> {
 
     @Override
     void begin() {
+        if (ask.waitMs() == 0 && ask.queue().kind() == LockQueue.Kind.SEMAPHORE) {
+            then(parts.records().fresh(ReadOptions.getDefaultInstance()), revision -> trySemaphore());
+        } else {
+            enterIfThereIsRoom();
+        }
+    }
+
+    private void enterIfThereIsRoom() {
         int size = parts.queues().read(ask.lock(), Queue::size);
         if (size >= dev.store.api.Limits.LOCK_QUEUE) {
             throw new StoreException(
@@ -59,11 +67,7 @@ final class LockCall extends WaitingCall<LockResponse> {
                     "lock \"" + ask.lock().name() + "\": " + size + " hold it or wait (expected: fewer than "
                             + dev.store.api.Limits.LOCK_QUEUE + ")");
         }
-        if (ask.waitMs() == 0 && ask.queue().kind() == LockQueue.Kind.SEMAPHORE) {
-            then(parts.records().fresh(ReadOptions.getDefaultInstance()), revision -> trySemaphore());
-        } else {
-            enter();
-        }
+        enter();
     }
 
     private void trySemaphore() {
@@ -81,7 +85,7 @@ final class LockCall extends WaitingCall<LockResponse> {
                 }
             });
         } else {
-            enter();
+            enterIfThereIsRoom();
         }
     }
 
@@ -104,6 +108,9 @@ final class LockCall extends WaitingCall<LockResponse> {
         stand(new Place(LockCommands.token(txn), result.getRevision(), true));
         if (LockCommands.served(ask, txn)) {
             grant(result.getRevision());
+        } else if (LockCommands.mayBeServed(ask)) {
+            // The timeout starts only if the entry has to wait. Otherwise a short one would expire with permits free.
+            check();
         } else {
             await();
         }

@@ -113,6 +113,11 @@ final class LockCommands {
         };
     }
 
+    /** Whether an entry may hold although {@link #served} returned false, because not all permits were counted. */
+    static boolean mayBeServed(LockAsk ask) {
+        return ask.queue().kind() == LockQueue.Kind.SEMAPHORE && ask.queue().permits() > COUNTED_PERMITS;
+    }
+
     private static boolean isFirst(Optional<KeyValue> head, long token) {
         return head.isEmpty() || Heads.token(head.get()) >= token;
     }
