@@ -1,8 +1,6 @@
 package dev.store.api.discovery;
 
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /** Chooses one of several instances. Guarded by the balancer. */
@@ -140,88 +138,6 @@ abstract class Strategy {
         private static double latency(Backend backend, Backend other, long nowNanos) {
             double latency = backend.latency(nowNanos);
             return 1 + (backend.owesAnswer(nowNanos) ? Math.max(latency, other.latency(nowNanos)) : latency);
-        }
-    }
-
-    /**
-     * A ring on which each instance has places in proportion to its weight. A key meets the first instance after it that
-     * has room: no more than a quarter above its share of the calls under way (Mirrokni, Thorup, Zadimoghaddam 2016).
-     */
-    private static final class ConsistentHash extends Strategy {
-        private static final int PLACES = 100;
-        private static final double BOUND = 1.25;
-        private static final int DEFAULT_WEIGHT = 100;
-
-        private final RandomGenerator random;
-        private final TreeMap<Long, String> ring = new TreeMap<>();
-        private Map<String, Backend> byName = Map.of();
-        private Map<String, Integer> members = Map.of();
-        private long weights;
-        /** Calls at the candidates: to add them up for each choice takes too long where there are thousands. */
-        private long underWay;
-
-        ConsistentHash(RandomGenerator random) {
-            this.random = random;
-        }
-
-        @Override
-        void chooseFrom(List<Backend> candidates) {
-            byName = new TreeMap<>();
-            weights = 0;
-            underWay = 0;
-            Map<String, Integer> now = new TreeMap<>();
-            for (Backend backend : candidates) {
-                byName.put(backend.instance().name(), backend);
-                now.put(backend.instance().name(), backend.instance().weight());
-                weights += backend.instance().weight();
-                underWay += backend.underWay();
-            }
-            if (!now.equals(members)) {
-                build(now);
-            }
-        }
-
-        @Override
-        void began(Backend backend) {
-            underWay++;
-        }
-
-        @Override
-        void ended(Backend backend) {
-            if (byName.get(backend.instance().name()) == backend) {
-                underWay--;
-            }
-        }
-
-        @Override
-        Backend choose(String key, long nowNanos) {
-            long hash = key.isEmpty() ? random.nextLong() : Hashing.hash(key);
-            Backend first = null;
-            for (boolean wrapped : new boolean[] {false, true}) {
-                for (String name : (wrapped ? ring.headMap(hash) : ring.tailMap(hash)).values()) {
-                    Backend backend = byName.get(name);
-                    if (backend == null) {
-                        continue;
-                    }
-                    double share = (double) backend.instance().weight() / weights;
-                    if (backend.underWay() + 1 <= Math.ceil(BOUND * (underWay + 1) * share)) {
-                        return backend;
-                    }
-                    first = first == null ? backend : first;
-                }
-            }
-            return first == null ? byName.values().iterator().next() : first;
-        }
-
-        private void build(Map<String, Integer> now) {
-            ring.clear();
-            now.forEach((name, weight) -> {
-                long places = Math.max(1, (long) PLACES * weight / DEFAULT_WEIGHT);
-                for (long i = 0; i < Math.min(places, 10L * PLACES); i++) {
-                    ring.put(Hashing.hash(name + "#" + i), name);
-                }
-            });
-            members = now;
         }
     }
 }

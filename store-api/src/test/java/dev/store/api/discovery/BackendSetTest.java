@@ -17,7 +17,10 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How calls are spread: pure, by seeds and a clock of its own. */
 class BackendSetTest {
@@ -233,6 +236,69 @@ class BackendSetTest {
                 assertThat(next(set, key)).isEqualTo(home);
             }
         });
+    }
+
+    /** The instance of each of 20,000 keys, where the instances a, b, c and so on have these weights. */
+    private List<String> homes(int... weights) {
+        ServiceInstance[] instances = IntStream.range(0, weights.length)
+                .mapToObj(
+                        i -> instance(Character.toString('a' + i), weights[i], "", HealthStatus.HEALTH_STATUS_PASSING))
+                .toArray(ServiceInstance[]::new);
+        BackendSet set = set(Balancing.CONSISTENT_HASH, NONE, instances);
+        return IntStream.range(0, 20_000).mapToObj(i -> next(set, "key" + i)).toList();
+    }
+
+    private static double percent(List<String> homes, String id) {
+        return 100.0 * homes.stream().filter(id::equals).count() / homes.size();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 10, 100, 10_000})
+    void equalWeightsShareKeysEvenly(int weight) {
+        List<String> homes = homes(weight, weight, weight, weight);
+
+        assertThat(List.of("a", "b", "c", "d"))
+                .allSatisfy(id -> assertThat(percent(homes, id)).isBetween(20.0, 30.0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 50, 100, 3_000})
+    void keysAreSharedInProportionToWeights(int weight) {
+        assertThat(percent(homes(weight, 3 * weight), "b")).isBetween(69.0, 81.0);
+    }
+
+    @Test
+    void addingOrReweightingAnInstanceMovesKeysOnlyToIt() {
+        List<String> before = homes(1, 1, 2);
+
+        for (int weight : new int[] {1, 5, 100, 10_000}) {
+            List<String> added = homes(1, 1, 2, weight);
+            List<String> raised = homes(1, 1, 2 + weight / 2);
+            for (int i = 0; i < before.size(); i++) {
+                assertThat(added.get(i)).isIn(before.get(i), "d");
+                assertThat(raised.get(i)).isIn(before.get(i), "c");
+            }
+        }
+    }
+
+    /** Old and new clients of one service must agree. Released clients take the next point, with one for each unit of weight. */
+    @Test
+    void usualWeightsGiveTheSameInstancesAsInReleasedClients() {
+        int[] weights = {100, 100, 250, 1_000};
+        TreeMap<Long, String> ring = new TreeMap<>();
+        for (int i = 0; i < weights.length; i++) {
+            String id = Character.toString('a' + i);
+            for (int point = 0; point < weights[i]; point++) {
+                ring.put(Hashing.hash(instance(id).name() + "#" + point), id);
+            }
+        }
+
+        assertThat(homes(weights))
+                .isEqualTo(IntStream.range(0, 20_000)
+                        .mapToObj(i -> Objects.requireNonNullElse(
+                                        ring.ceilingEntry(Hashing.hash("key" + i)), ring.firstEntry())
+                                .getValue())
+                        .toList());
     }
 
     @Test
