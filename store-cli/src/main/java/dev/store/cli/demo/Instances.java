@@ -30,7 +30,6 @@ final class Instances implements AutoCloseable {
                 java,
                 "-Xmx64m",
                 "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
                 "-cp",
                 System.getProperty("java.class.path"),
                 PaymentsProcess.class.getName(),
