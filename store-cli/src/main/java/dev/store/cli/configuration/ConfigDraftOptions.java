@@ -67,7 +67,9 @@ final class ConfigDraftOptions {
         ByteString bytes = from == null
                 ? ByteString.copyFromUtf8(String.valueOf(content))
                 : Input.file(context, from, Limits.CONFIG_CONTENT_BYTES);
-        return draft(entry, bytes, from);
+        ConfigDraft draft = draft(entry, bytes, from);
+        ContentWarnings.envAsProperties(context, draft, from);
+        return draft;
     }
 
     private ConfigDraft draft(String entry, ByteString bytes, @Nullable String from) {

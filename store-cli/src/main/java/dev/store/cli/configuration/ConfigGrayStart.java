@@ -1,6 +1,8 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigGrayResponse;
+import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.cli.call.Calls;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.Context;
@@ -34,11 +36,11 @@ final class ConfigGrayStart extends ConfigGrayChange {
 
     @Override
     protected int run(Calls calls) throws IOException {
-        ConfigGrayResponse response = calls.unary(
-                ConfigMethods.startGray(),
-                begin(rule)
-                        .setDraft(options.draft(context, target.entry, target.content))
-                        .build());
+        ConfigStartGrayRequest.Builder request = begin(rule);
+        ConfigDraft draft = options.draft(context, target.entry, target.content);
+        ConfigGrayResponse response =
+                calls.unary(ConfigMethods.startGray(), request.setDraft(draft).build());
+        ContentWarnings.emptyCanary(context, namespace(), draft);
         return print(target.entry, response, "gray");
     }
 }

@@ -77,6 +77,10 @@ final class ConfigImport extends CallCommand {
         for (List<ConfigDraft> drafts : releases) {
             ConfigPublishResponse response = publish(calls, drafts, true);
             tried.addAll(response.getOutcomesList());
+            drafts.forEach(draft -> ContentWarnings.envAsProperties(context, draft, null));
+            if (dryRun) {
+                ContentWarnings.emptied(context, namespace(), drafts, response.getOutcomesList(), true);
+            }
             revision = response.getHeader().getRevision();
         }
         if (dryRun) {
@@ -118,6 +122,7 @@ final class ConfigImport extends CallCommand {
             }
             revision = response.getHeader().getRevision();
             done.addAll(response.getOutcomesList());
+            ContentWarnings.emptied(context, namespace(), releases.get(i), response.getOutcomesList(), false);
             if (!json()) {
                 ConfigText.printOutcomes(this, revision, done, false);
                 done.clear();

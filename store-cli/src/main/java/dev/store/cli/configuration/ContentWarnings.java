@@ -1,0 +1,106 @@
+package dev.store.cli.configuration;
+
+import dev.store.api.v1.ConfigDraft;
+import dev.store.api.v1.ConfigOutcome;
+import dev.store.api.v1.ConfigType;
+import dev.store.cli.command.Context;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Warns on standard error about content that is valid but was probably published by mistake. */
+final class ContentWarnings {
+    /** What programs write for a document without values. */
+    private static final Set<String> EMPTY_DOCUMENTS = Set.of("", "{}", "[]", "null", "~");
+
+    private static final Pattern ENV_FILE = Pattern.compile("(.*/)?\\.env(\\.[^/]*)?|.*\\.env");
+    private static final Pattern ENV_ASSIGNMENT = Pattern.compile("(export +)?[A-Z_][A-Z0-9_]*=.*");
+
+    /** An {@code export} prefix, a quoted value, a trailing comment or trailing blanks. */
+    private static final Pattern ENV_SYNTAX = Pattern.compile("^export |^[^=]*= *[\"']|[ \t]#|[ \t]$");
+
+    private ContentWarnings() {}
+
+    /** Warns about each draft without values that replaced an earlier version, or would do so in a dry run. */
+    static void emptied(
+            Context context, String namespace, List<ConfigDraft> drafts, List<ConfigOutcome> outcomes, boolean dryRun) {
+        for (ConfigOutcome outcome : outcomes) {
+            boolean emptied = outcome.getChanged()
+                    && outcome.getPreviousVersion() > 0
+                    && drafts.stream().anyMatch(draft -> draft.getKey().equals(outcome.getKey()) && isEmpty(draft));
+            if (emptied) {
+                String entry = ConfigText.name(outcome.getKey());
+                String consequence = dryRun
+                        ? "its subscribers would lose all values"
+                        : "its subscribers lose all values; to undo this, run `store config rollback " + entry + " "
+                                + outcome.getPreviousVersion() + flag(namespace) + "`";
+                warn(context, "the new content of " + entry + " is empty, so " + consequence);
+            }
+        }
+    }
+
+    /** Warns if the draft of a canary release has no values. */
+    static void emptyCanary(Context context, String namespace, ConfigDraft draft) {
+        if (isEmpty(draft)) {
+            String entry = ConfigText.name(draft.getKey());
+            warn(
+                    context,
+                    "the new content of " + entry + " is empty, so the chosen subscribers lose all values; to undo"
+                            + " this, run `store config gray abort " + entry + flag(namespace) + "`");
+        }
+    }
+
+    /**
+     * Warns if a {@code .env} file is published as properties and uses syntax that Java properties do not have.
+     *
+     * @param file the file that the content came from, or null
+     */
+    static void envAsProperties(Context context, ConfigDraft draft, @Nullable String file) {
+        if (draft.getType() != ConfigType.CONFIG_TYPE_PROPERTIES) {
+            return;
+        }
+        List<String> lines = valueLines(draft);
+        boolean env = (file != null && ENV_FILE.matcher(file).matches())
+                || ENV_FILE.matcher(draft.getKey().getName()).matches()
+                || lines.stream().allMatch(line -> ENV_ASSIGNMENT.matcher(line).matches());
+        if (env && lines.stream().anyMatch(line -> ENV_SYNTAX.matcher(line).find())) {
+            warn(
+                    context,
+                    ConfigText.name(draft.getKey()) + " looks like a .env file but is read as Java properties: quotes,"
+                            + " trailing comments and trailing blanks stay in the values, and `export` becomes a key;"
+                            + " remove them, or publish the file with --type text");
+        }
+    }
+
+    private static boolean isEmpty(ConfigDraft draft) {
+        if (draft.getType() == ConfigType.CONFIG_TYPE_TEXT && !draft.getKeepType()) {
+            return text(draft).isBlank();
+        }
+        // Without --type, text is only a guess: the entry keeps the type of its previous version.
+        return EMPTY_DOCUMENTS.contains(String.join("", valueLines(draft)).replaceAll("\\s", ""));
+    }
+
+    /** Returns the lines that are not blank, comments or YAML document markers. */
+    private static List<String> valueLines(ConfigDraft draft) {
+        boolean properties = draft.getType() == ConfigType.CONFIG_TYPE_PROPERTIES;
+        return text(draft)
+                .lines()
+                .map(String::stripLeading)
+                .filter(line -> !line.isEmpty() && !line.startsWith("#") && !(properties && line.startsWith("!")))
+                .filter(line -> !line.strip().equals("---") && !line.strip().equals("..."))
+                .toList();
+    }
+
+    private static String text(ConfigDraft draft) {
+        return draft.getContent().toStringUtf8().replace("\ufeff", "");
+    }
+
+    private static String flag(String namespace) {
+        return namespace.isEmpty() ? "" : " -n " + namespace;
+    }
+
+    private static void warn(Context context, String message) {
+        context.err().println("store: warning: " + message);
+    }
+}

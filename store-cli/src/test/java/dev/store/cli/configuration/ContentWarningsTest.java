@@ -1,0 +1,112 @@
+package dev.store.cli.configuration;
+
+import static dev.store.cli.ScriptedMember.unary;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.api.v1.ConfigGrayResponse;
+import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigOutcome;
+import dev.store.api.v1.ConfigPublishResponse;
+import dev.store.cli.CommandRun;
+import dev.store.cli.ScriptedMember;
+import dev.store.cli.command.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(60)
+class ContentWarningsTest {
+    private static ScriptedMember member;
+
+    @TempDir
+    Path folder;
+
+    /** Entries of the group {@code new} do not exist yet. All others are at version 2. */
+    @BeforeAll
+    static void start() throws IOException {
+        member = ScriptedMember.answering(
+                unary(ConfigGrpc.getStartGrayMethod(), request -> ConfigGrayResponse.getDefaultInstance()),
+                unary(ConfigGrpc.getPublishMethod(), request -> {
+                    ConfigPublishResponse.Builder response = ConfigPublishResponse.newBuilder();
+                    request.getDraftsList()
+                            .forEach(draft -> response.addOutcomes(ConfigOutcome.newBuilder()
+                                    .setKey(draft.getKey())
+                                    .setPreviousVersion(
+                                            draft.getKey().getGroup().equals("new") ? 0 : 2)
+                                    .setChanged(true)));
+                    return response.build();
+                }));
+    }
+
+    @AfterAll
+    static void stop() {
+        member.close();
+    }
+
+    private static String warnings(String input, String... arguments) {
+        CommandRun run = CommandRun.against(member.endpoint()).typing(input).run(arguments);
+        assertThat(run.exitCode()).as(run.err()).isEqualTo(ExitCode.OK);
+        return run.err();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", " \r\n", "\ufeff", "# generated\n", "---\n", "null\n", "{\n}\n"})
+    void contentWithoutValuesNamesTheEntryAndTheRollback(String content) {
+        for (String entry : List.of("g/a.yaml", "g/a.toml", "g/a.properties", "g/a")) {
+            assertThat(warnings(content, "config", "publish", entry, "-", "-n", "shop"))
+                    .contains("warning", "`store config rollback " + entry + " 2 -n shop`");
+        }
+    }
+
+    @Test
+    void contentWithValuesAndNewEntriesGetNoWarning() {
+        assertThat(warnings("# note\na: 1\n", "config", "publish", "g/a.yaml", "-"))
+                .isEmpty();
+        assertThat(warnings("# Title\n", "config", "publish", "g/a", "-", "--type", "text"))
+                .isEmpty();
+        assertThat(warnings("", "config", "publish", "new/a.yaml", "-")).isEmpty();
+    }
+
+    @Test
+    void everyWayToPublishWarns() throws IOException {
+        Path empty = Files.createFile(Files.createDirectory(folder.resolve("g")).resolve("b.yaml"));
+
+        assertThat(warnings("", "config", "publish", "g/a", "text", "--with", "g/b.yaml=" + empty))
+                .contains("rollback g/b.yaml 2")
+                .doesNotContain("g/a");
+        assertThat(warnings("", "config", "import", folder.toString())).containsOnlyOnce("rollback g/b.yaml 2");
+        assertThat(warnings("", "config", "import", folder.toString(), "--dry-run"))
+                .contains("g/b.yaml", "would lose");
+        assertThat(warnings("", "config", "gray", "start", "g/b.yaml", "-", "--percent", "5"))
+                .contains("`store config gray abort g/b.yaml`");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"URL=\"x\"\n", "URL='x'\n", "URL=x # note\n", "export URL=x\n", "URL=x \n"})
+    void envSyntaxInPropertiesIsPointedOut(String content) throws IOException {
+        Path file = Files.writeString(folder.resolve(".env"), "lower=1\n" + content);
+
+        assertThat(warnings(content, "config", "publish", "g/a.properties", "-"))
+                .contains("looks like a .env file");
+        assertThat(warnings("", "config", "publish", "g/a", "-f", file.toString(), "--type", "properties"))
+                .contains("looks like a .env file");
+        assertThat(warnings("", "config", "publish", "g/a", "-f", file.toString(), "--type", "text"))
+                .isEmpty();
+    }
+
+    @Test
+    void ordinaryPropertiesAndPlainEnvFilesGetNoWarning() {
+        assertThat(warnings("app.title=\"x\" #1\n", "config", "publish", "g/a.properties", "-"))
+                .isEmpty();
+        assertThat(warnings("URL=http://h/#top\n", "config", "publish", "g/a.properties", "-"))
+                .isEmpty();
+    }
+}
