@@ -16,8 +16,9 @@ import picocli.CommandLine.Command;
             "  store get greeting",
             "  store watch greeting         in another terminal, then put again",
             "",
-            "Exit codes: 0 done, 1 the answer is no, 2 wrong usage, 3 unavailable,",
-            "4 outcome unknown, 5 the state does not allow it, 6 failed on this machine."
+            "Exit codes: 0 success, 1 not found or condition false, 2 wrong usage,",
+            "3 unavailable, 4 outcome unknown, 5 conflict with the current state,",
+            "6 local or internal failure, 7 not authenticated or permission denied."
         })
 final class RootCommand extends GroupCommand {
     RootCommand(Context context) {

@@ -3,6 +3,8 @@ package dev.store.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.error.ErrorCode;
+import dev.store.cli.CommandRun;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -18,6 +20,15 @@ class ExitCodeTest {
         }
         if (exitCode == ExitCode.UNKNOWN) {
             assertThat(code.outcome()).isEqualTo(ErrorCode.Outcome.UNKNOWN);
+        }
+    }
+
+    @Test
+    void theHelpListsEveryExitCode() {
+        String help = new CommandRun().run("--help").out();
+
+        for (ErrorCode code : ErrorCode.values()) {
+            assertThat(help.substring(help.indexOf("Exit codes:"))).contains(ExitCode.of(code) + " ");
         }
     }
 }
