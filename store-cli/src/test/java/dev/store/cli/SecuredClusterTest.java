@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.store.api.v1.GetResponse;
 import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.KeyValue;
+import dev.store.api.v1.PutRequest;
+import dev.store.api.v1.PutResponse;
 import dev.store.cli.command.ExitCode;
 import io.grpc.TlsServerCredentials;
 import io.grpc.TlsServerCredentials.ClientAuth;
@@ -136,5 +138,63 @@ class SecuredClusterTest {
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
         assertThat(run.err()).contains("context: \"prod\"");
+    }
+
+    private String pipe(String name, String content) throws Exception {
+        return NamedPipe.delivering(folder.resolve(name), content);
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void credentialsAndContextsMayComeThroughPipes() throws Exception {
+        X509Bundle alice = issued("alice", "alice", Duration.ofDays(90));
+        try (ScriptedMember member = member("localhost", ClientAuth.REQUIRE)) {
+            CommandRun apart = run(member)
+                    .with("STORE_CA", pipe("ca", authority.getCertificatePEM()))
+                    .with("STORE_CERT", pipe("cert", alice.getCertificatePathPEM()))
+                    .with("STORE_KEY", pipe("key", alice.getPrivateKeyPEM()))
+                    .run("get", "k", "--token", "@" + pipe("token", "piped\n"));
+            CommandRun together = run(member)
+                    .with("STORE_CONFIG", pipe("contexts", "contexts: {a: {server-name: localhost}}"))
+                    .with("STORE_CERT", pipe("both", alice.getCertificatePathPEM() + alice.getPrivateKeyPEM()))
+                    .run("get", "k", "--ca", ca, "--context", "a");
+
+            assertThat(apart.exitCode()).as(apart.err()).isEqualTo(ExitCode.OK);
+            assertThat(together.exitCode()).as(together.err()).isEqualTo(ExitCode.OK);
+            assertThat(member.proofs()).containsExactly("Bearer piped", "null");
+        }
+    }
+
+    @Test
+    void aValueMayComeThroughAPipe() throws Exception {
+        String value = "v".repeat(200_000);
+        try (ScriptedMember member =
+                ScriptedMember.answering(unary(KVGrpc.getPutMethod(), request -> PutResponse.getDefaultInstance()))) {
+            CommandRun run = run(member).run("put", "k", "-f", pipe("value", value));
+
+            assertThat(run.exitCode()).as(run.err()).isEqualTo(ExitCode.OK);
+            assertThat(((PutRequest) member.requests().get(0))
+                            .getPut()
+                            .getValue()
+                            .toStringUtf8())
+                    .isEqualTo(value);
+        }
+    }
+
+    @Test
+    void anEndlessFileIsRefused() {
+        assertThat(new CommandRun().run("get", "k", "--token", "@/dev/zero").err())
+                .contains("/dev/zero: more than");
+        assertThat(new CommandRun().run("get", "k", "--ca", "/dev/zero").err()).contains("/dev/zero: more than");
+    }
+
+    @Test
+    void aContextDoesNotStoreTheNameOfAShellPipe() {
+        CommandRun run = new CommandRun()
+                .with("XDG_CONFIG_HOME", folder.toString())
+                .run("context", "add", "a", "--ca", "/dev/fd/63");
+
+        assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.err()).contains("/dev/fd/63 is a pipe");
     }
 }

@@ -65,7 +65,7 @@ final class RestoreCommand {
             throw new StartFailure(ExitCode.FAILED, file + ": cannot be read (expected: a snapshot file)");
         }
         DataFolder.check(settings.node().data());
-        return restore(file, settings);
+        return PipedSnapshot.asRegularFile(file, regular -> restore(regular, settings));
     }
 
     private ExitCode restore(Path file, ServerSettings settings) {

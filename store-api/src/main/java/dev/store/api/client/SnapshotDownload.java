@@ -3,6 +3,7 @@ package dev.store.api.client;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.files.PrivateFiles;
 import dev.store.api.v1.MaintenanceGrpc;
 import dev.store.api.v1.SnapshotChunk;
 import dev.store.api.v1.SnapshotHead;
@@ -19,7 +20,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Iterator;
@@ -53,7 +53,7 @@ final class SnapshotDownload {
             if (Files.exists(target)) {
                 throw new FileAlreadyExistsException(target + ": exists (expected: a new file)");
             }
-            try (FileChannel file = FileChannel.open(part, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            try (FileChannel file = PrivateFiles.create(part)) {
                 SnapshotReceipt receipt = receive(file);
                 file.force(true);
                 Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);

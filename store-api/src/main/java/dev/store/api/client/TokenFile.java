@@ -1,9 +1,9 @@
 package dev.store.api.client;
 
+import dev.store.api.files.InputFiles;
 import dev.store.api.text.TokenText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
@@ -35,6 +35,9 @@ final class TokenFile implements Proof {
 
     private synchronized void look() {
         lookedNanos = nanoClock.getAsLong();
+        if (InputFiles.isPipe(file)) {
+            return; // It can be read only once.
+        }
         try {
             token = read();
         } catch (IllegalArgumentException e) {
@@ -51,11 +54,8 @@ final class TokenFile implements Proof {
 
     private String read() {
         try {
-            if (Files.size(file) > TokenText.MOST_CHARACTERS + 2) {
-                throw new IllegalArgumentException(file + ": " + Files.size(file) + " bytes (expected: a token)");
-            }
-            return TokenText.checked(
-                    Files.readString(file, StandardCharsets.ISO_8859_1).strip(), file.toString());
+            byte[] content = InputFiles.read(file, TokenText.MOST_CHARACTERS + 2);
+            return TokenText.checked(new String(content, StandardCharsets.ISO_8859_1).strip(), file.toString());
         } catch (IOException e) {
             throw new IllegalArgumentException(file + ": cannot be read: " + e, e);
         }

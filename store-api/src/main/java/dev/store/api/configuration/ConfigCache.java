@@ -1,6 +1,7 @@
 package dev.store.api.configuration;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.store.api.files.PrivateFiles;
 import dev.store.api.v1.ConfigEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,7 +15,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -66,8 +66,7 @@ final class ConfigCache {
         Path part = target.resolveSibling(target.getFileName() + partSuffix);
         try {
             Files.createDirectories(target.getParent());
-            try (FileChannel channel = FileChannel.open(
-                    part, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+            try (FileChannel channel = PrivateFiles.create(part)) {
                 while (file.hasRemaining()) {
                     channel.write(file);
                 }

@@ -17,13 +17,20 @@ import java.util.Locale;
 record OwnIdentity(List<X509Certificate> chain, PrivateKey key) {
     /** @throws IllegalArgumentException if they cannot be read or do not belong together */
     static OwnIdentity read(Path certificate, Path key) {
-        List<X509Certificate> chain = PemFile.read(certificate).certificates();
-        return new OwnIdentity(List.copyOf(chain), key(key, chain.get(0)));
+        PemFile certificates = PemFile.read(certificate);
+        List<X509Certificate> chain = certificates.certificates();
+        // A pipe that holds both can be read only once.
+        PemFile keys = key.equals(certificate) ? certificates : PemFile.read(key);
+        return new OwnIdentity(List.copyOf(chain), key(key, keys, chain.get(0)));
     }
 
     /** The key in a file, if it is that of the certificate. */
     static PrivateKey key(Path file, X509Certificate certificate) {
-        PrivateKey key = PemFile.read(file).key(certificate.getPublicKey());
+        return key(file, PemFile.read(file), certificate);
+    }
+
+    private static PrivateKey key(Path file, PemFile content, X509Certificate certificate) {
+        PrivateKey key = content.key(certificate.getPublicKey());
         if (!belongTogether(certificate, key)) {
             throw new IllegalArgumentException(file + ": not the key of the certificate of "
                     + certificate.getSubjectX500Principal().getName());

@@ -1,11 +1,11 @@
 package dev.store.api.tls;
 
+import dev.store.api.files.InputFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -22,7 +22,7 @@ import java.util.List;
 /** A file of certificates and keys between {@code -----BEGIN …-----} and {@code -----END …-----}, with anything around them. */
 final class PemFile {
     /** Far more than all authorities of an operating system take. */
-    private static final long MOST_BYTES = 4 * 1024 * 1024;
+    private static final int MOST_BYTES = 4 * 1024 * 1024;
 
     private static final String BEGIN = "-----BEGIN ";
     private static final String ENCRYPTED_KEY = "ENCRYPTED PRIVATE KEY";
@@ -53,11 +53,7 @@ final class PemFile {
     static PemFile read(Path file) {
         String text;
         try {
-            if (Files.size(file) > MOST_BYTES) {
-                throw new IllegalArgumentException(
-                        file + ": " + Files.size(file) + " bytes (expected: a PEM file of at most " + MOST_BYTES + ")");
-            }
-            text = Files.readString(file, StandardCharsets.ISO_8859_1);
+            text = new String(InputFiles.read(file, MOST_BYTES), StandardCharsets.ISO_8859_1);
         } catch (NoSuchFileException e) {
             throw new IllegalArgumentException(file + ": no such file (expected: a PEM file)", e);
         } catch (AccessDeniedException e) {

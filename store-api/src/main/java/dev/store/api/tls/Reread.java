@@ -1,5 +1,6 @@
 package dev.store.api.tls;
 
+import dev.store.api.files.InputFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,10 @@ import java.util.function.Supplier;
 final class Reread<T> {
     private final List<Path> files;
     private final Supplier<T> reader;
+
+    /** A pipe can be read only once. */
+    private final boolean readOnce;
+
     private List<Object> stamps;
     private T value;
 
@@ -23,13 +28,18 @@ final class Reread<T> {
     Reread(List<Path> files, Supplier<T> reader) {
         this.files = files;
         this.reader = reader;
+        boolean anyPipe = false;
+        for (Path file : files) {
+            anyPipe |= InputFiles.isPipe(file);
+        }
+        this.readOnce = anyPipe;
         this.stamps = stamps();
         this.value = reader.get();
     }
 
     synchronized T get() {
         List<Object> present = stamps();
-        if (!present.equals(stamps)) {
+        if (!readOnce && !present.equals(stamps)) {
             try {
                 value = reader.get();
                 stamps = present;

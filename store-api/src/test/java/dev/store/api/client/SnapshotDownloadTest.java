@@ -8,6 +8,7 @@ import dev.store.api.error.GrpcErrors;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,7 @@ class SnapshotDownloadTest {
             assertThat(receipt.appliedIndex()).isEqualTo(12);
             assertThat(receipt.sha256()).hasSize(64);
             assertThat(target).hasBinaryContent(bytes);
+            assertThat(Files.getPosixFilePermissions(target)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
             assertThat(catchThrowable(client.maintenance().snapshot(target)::join))
                     .hasCauseInstanceOf(UncheckedIOException.class)
                     .hasMessageContaining("exists");

@@ -8,6 +8,7 @@ import dev.store.api.v1.ConfigEntry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -98,5 +99,13 @@ class ConfigCacheTest {
                 })
                 .toList();
         writers.forEach(CompletableFuture::join);
+    }
+
+    @Test
+    void onlyTheOwnerCanReadACachedEntry() throws Exception {
+        cache().write(version(1, "password: x"));
+
+        assertThat(Files.getPosixFilePermissions(folder.resolve("default/g/n.config")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 }

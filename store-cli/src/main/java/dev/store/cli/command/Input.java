@@ -1,14 +1,20 @@
 package dev.store.cli.command;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.files.InputFiles;
+import dev.store.api.text.TokenText;
 import dev.store.api.text.Utf8Text;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 
 /** What users give in arguments, files and standard input. */
 public final class Input {
+    private static final int TOKEN_FILE_BYTES_MAX = 1024 * 1024;
+
     private Input() {}
 
     /** An argument as bytes. */
@@ -43,11 +49,17 @@ public final class Input {
         }
     }
 
-    private static ByteString limited(InputStream in, String source, int bytesMax) throws IOException {
-        byte[] bytes = in.readNBytes(bytesMax + 1);
-        if (bytes.length > bytesMax) {
-            throw new IllegalArgumentException(source + ": more than " + bytesMax + " bytes (expected: at most that)");
+    /** Reads a token from a file or pipe. */
+    public static String token(String path) {
+        try {
+            byte[] content = InputFiles.read(Path.of(path), TOKEN_FILE_BYTES_MAX);
+            return TokenText.checked(new String(content, StandardCharsets.ISO_8859_1).strip(), path);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("token: " + path + " cannot be read: " + e, e);
         }
-        return ByteString.copyFrom(bytes);
+    }
+
+    private static ByteString limited(InputStream in, String source, int bytesMax) throws IOException {
+        return ByteString.copyFrom(InputFiles.read(in, source, bytesMax));
     }
 }

@@ -7,9 +7,6 @@ import dev.store.cli.call.Endpoint;
 import dev.store.cli.known.KnownCluster;
 import dev.store.cli.known.KnownClusters;
 import dev.store.cli.known.KnownFile;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -147,15 +144,6 @@ public final class Reach {
     }
 
     private static String proof(String token) {
-        if (!token.startsWith("@")) {
-            return TokenText.checked(token, "token");
-        }
-        String path = token.substring(1);
-        try {
-            return TokenText.checked(
-                    Files.readString(Path.of(path), StandardCharsets.ISO_8859_1).strip(), path);
-        } catch (IOException e) {
-            throw new IllegalArgumentException("token: " + path + " cannot be read: " + e, e);
-        }
+        return token.startsWith("@") ? Input.token(token.substring(1)) : TokenText.checked(token, "token");
     }
 }

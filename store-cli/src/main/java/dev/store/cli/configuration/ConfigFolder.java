@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
+import dev.store.api.files.PrivateFiles;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigType;
@@ -18,6 +19,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -50,7 +52,7 @@ final class ConfigFolder {
                 }
             }
         }
-        Files.createDirectories(folder);
+        PrivateFiles.createDirectory(folder);
         earlier = readEarlier();
         for (JsonObject entry : earlier) {
             names.earlier(ConfigManifest.text(entry, "group"), ConfigManifest.text(entry, "file"));
@@ -68,8 +70,8 @@ final class ConfigFolder {
             files.add(alike);
         }
         Path target = within(file);
-        Files.createDirectories(target.getParent());
-        Files.write(target, entry.getContent().toByteArray());
+        PrivateFiles.createDirectory(Objects.requireNonNull(target.getParent()));
+        PrivateFiles.write(target, entry.getContent().toByteArray());
         manifest.add(file, entry);
     }
 

@@ -4,6 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import dev.store.api.files.PrivateFiles;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.cli.print.Json;
@@ -54,8 +55,8 @@ final class ConfigManifest {
 
     void write() throws IOException {
         Path part = folder.resolve(PART);
-        Files.writeString(
-                part, "{\"format\":1,\"entries\":[" + String.join(",", entries) + "]}\n", StandardCharsets.UTF_8);
+        String text = "{\"format\":1,\"entries\":[" + String.join(",", entries) + "]}\n";
+        PrivateFiles.write(part, text.getBytes(StandardCharsets.UTF_8));
         Files.move(part, folder.resolve(NAME), StandardCopyOption.REPLACE_EXISTING);
     }
 

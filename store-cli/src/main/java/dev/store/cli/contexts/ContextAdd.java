@@ -1,14 +1,17 @@
 package dev.store.cli.contexts;
 
+import dev.store.api.files.InputFiles;
 import dev.store.cli.call.Endpoint;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.ExitCode;
+import dev.store.cli.command.Input;
 import dev.store.cli.command.OfflineCommand;
 import dev.store.cli.command.Reach;
 import dev.store.cli.known.KnownCluster;
 import dev.store.cli.known.KnownClusters;
 import dev.store.cli.known.KnownFile;
 import java.io.IOException;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -84,10 +87,7 @@ final class ContextAdd extends OfflineCommand {
         cluster = set(cluster, KnownCluster.SERVER_NAME, serverName);
         if (token != null) {
             cluster = cluster.with(KnownCluster.USER, "");
-            cluster = set(
-                    cluster,
-                    KnownCluster.TOKEN,
-                    token.startsWith("@") ? "@" + Reach.absolute(token.substring(1)) : token);
+            cluster = set(cluster, KnownCluster.TOKEN, storedToken(token));
         }
         KnownClusters changed = known.with(name, cluster);
         file.write(known.all().isEmpty() ? changed.using(name) : changed);
@@ -98,8 +98,21 @@ final class ContextAdd extends OfflineCommand {
         return value == null ? cluster : cluster.with(field, value);
     }
 
-    /** Commands run in any folder. */
+    /** A pipe is gone when the next command runs, so its token is stored instead of its name. */
+    private static String storedToken(String token) {
+        if (!token.startsWith("@")) {
+            return token;
+        }
+        String file = token.substring(1);
+        return InputFiles.isDescriptor(Path.of(file)) ? Input.token(file) : "@" + Reach.absolute(file);
+    }
+
+    /** Later commands may run in another directory. */
     private static @Nullable String absolute(@Nullable String file) {
+        if (file != null && InputFiles.isDescriptor(Path.of(file))) {
+            throw new IllegalArgumentException(file + " is a pipe, and a context stores only the names of certificate"
+                    + " files; name a regular file, or pass the pipe to each command");
+        }
         return file == null ? null : Reach.absolute(file);
     }
 }

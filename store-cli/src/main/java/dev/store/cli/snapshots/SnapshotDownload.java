@@ -6,25 +6,17 @@ import dev.store.cli.command.ExitCode;
 import dev.store.cli.command.LocalFailure;
 import dev.store.cli.print.Text;
 import java.io.Closeable;
-import java.io.FileOutputStream;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** A snapshot on its way into a file: whole and checked, or not there at all. */
+/** Receives the chunks of a snapshot, verifies their checksum and shows progress. */
 final class SnapshotDownload implements Closeable {
     private static final long PROGRESS_NANOS = 200_000_000;
 
-    private final Path file;
-    private final Path part;
+    private final SnapshotTarget target;
     private final Context context;
-    private final FileOutputStream out;
     private final MessageDigest digest;
     private long bytes;
     private long expectedBytes;
@@ -34,20 +26,15 @@ final class SnapshotDownload implements Closeable {
     private byte[] announced = {};
     private long shownAt = System.nanoTime();
     private boolean shown;
-    private boolean complete;
 
-    SnapshotDownload(Path file, Context context) throws IOException {
-        this.file = file;
-        // Of its own: two at a time, as of a nightly job that overlaps, would write into each other's file.
-        this.part = file.resolveSibling(file.getFileName() + "."
-                + ProcessHandle.current().pid() + "-" + Long.toHexString(System.nanoTime()) + ".part");
+    SnapshotDownload(SnapshotTarget target, Context context) {
+        this.target = target;
         this.context = context;
         try {
             this.digest = MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JVM has SHA-256", e);
         }
-        this.out = new FileOutputStream(part.toFile());
     }
 
     void add(SnapshotChunk chunk) throws IOException {
@@ -57,7 +44,7 @@ final class SnapshotDownload implements Closeable {
             maybeBehind = chunk.getHead().getMaybeBehind();
         }
         byte[] data = chunk.getData().toByteArray();
-        out.write(data);
+        target.write(data);
         digest.update(data);
         bytes += data.length;
         if (!chunk.getSha256().isEmpty()) {
@@ -78,19 +65,10 @@ final class SnapshotDownload implements Closeable {
                                     ? "one at its end"
                                     : HexFormat.of().formatHex(announced))
                             + ")",
-                    "Nothing was saved. Try again, or from another member with --endpoints.",
+                    "No usable snapshot was saved. Try again, or from another member with --endpoints.",
                     ExitCode.FAILED);
         }
-        out.getFD().sync();
-        out.close();
-        Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        Path folder = file.toAbsolutePath().getParent();
-        if (folder != null) {
-            try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-                channel.force(true);
-            }
-        }
-        complete = true;
+        target.commit();
         clear();
     }
 
@@ -125,16 +103,14 @@ final class SnapshotDownload implements Closeable {
     private void clear() {
         if (shown) {
             context.err().print("\r                              \r");
+            shown = false;
             context.err().flush();
         }
     }
 
     @Override
     public void close() throws IOException {
-        if (!complete) {
-            clear();
-            out.close();
-            Files.deleteIfExists(part);
-        }
+        clear();
+        target.close();
     }
 }

@@ -23,7 +23,8 @@ import picocli.CommandLine.Parameters;
         header = "Save a consistent copy of the cluster's state to a file.",
         description = {
             "The copy is checked against the SHA-256 that the member sends, written to FILE.part, flushed to disk",
-            "and only then renamed to FILE. It holds all that was acknowledged before, whichever member is asked."
+            "and only then renamed to FILE. It holds all that was acknowledged before, whichever member is asked.",
+            "Only you can read FILE. A pipe, such as /dev/stdout, is written directly."
         },
         footer = {
             "",
@@ -59,20 +60,33 @@ final class SnapshotSave extends CallCommand {
         if (Files.isDirectory(file)) {
             throw new IllegalArgumentException("FILE: " + file + " is a folder (expected: a file)");
         }
-        if (Files.exists(file) && !force) {
+        if (Files.exists(file) && !force && !SnapshotTarget.isStream(file)) {
             throw new LocalFailure(
                     "FILE_EXISTS",
                     file + " exists",
                     "Choose another name, or replace it with --force.",
                     ExitCode.CONFLICT);
         }
-        try {
-            save(calls, true);
-        } catch (StoreException e) {
-            if (!stale || !e.code().retryable()) {
-                throw withoutMajority(e);
+        try (SnapshotDownload download = new SnapshotDownload(SnapshotTarget.open(file), context)) {
+            try {
+                save(calls, download, true);
+                return ExitCode.OK;
+            } catch (StoreException e) {
+                if (!stale || !e.code().retryable()) {
+                    throw withoutMajority(e);
+                }
+                if (download.bytes() == 0) {
+                    // The reader of a pipe would take closing and reopening it for the end of the data.
+                    save(calls, download, false);
+                    return ExitCode.OK;
+                }
+                if (SnapshotTarget.isStream(file)) {
+                    throw e; // The reader already has a part of the first attempt.
+                }
             }
-            save(calls, false);
+        }
+        try (SnapshotDownload download = new SnapshotDownload(SnapshotTarget.open(file), context)) {
+            save(calls, download, false);
         }
         return ExitCode.OK;
     }
@@ -89,29 +103,32 @@ final class SnapshotSave extends CallCommand {
         };
     }
 
-    private void save(Calls calls, boolean onlyCurrent) throws IOException {
-        try (SnapshotDownload download = new SnapshotDownload(file, context)) {
-            calls.stream(
-                    Methods.snapshot(),
-                    SnapshotRequest.newBuilder()
-                            .setOnlyCurrent(onlyCurrent)
-                            .setHeartbeats(true)
-                            .build(),
-                    SILENCE_MILLIS,
-                    (SnapshotChunk chunk) -> download.add(chunk));
-            download.complete();
-            print(calls, download);
-            if (download.maybeBehind()) {
-                context.err()
-                        .println("No majority of the members answers: this is what " + calls.endpoint()
-                                + " has. The last changes may be missing.");
-            }
+    private void save(Calls calls, SnapshotDownload download, boolean onlyCurrent) throws IOException {
+        calls.stream(
+                Methods.snapshot(),
+                SnapshotRequest.newBuilder()
+                        .setOnlyCurrent(onlyCurrent)
+                        .setHeartbeats(true)
+                        .build(),
+                SILENCE_MILLIS,
+                (SnapshotChunk chunk) -> download.add(chunk));
+        download.complete();
+        String summary = summary(calls, download);
+        if (SnapshotTarget.isStream(file)) {
+            context.err().println(summary); // Standard output may carry the snapshot.
+        } else {
+            context.println(summary);
+        }
+        if (download.maybeBehind()) {
+            context.err()
+                    .println("No majority of the members answers: this is what " + calls.endpoint()
+                            + " has. The last changes may be missing.");
         }
     }
 
-    private void print(Calls calls, SnapshotDownload download) throws IOException {
+    private String summary(Calls calls, SnapshotDownload download) {
         if (json()) {
-            context.println(new Json()
+            return new Json()
                     .object()
                     .field("file", file.toString())
                     .field("bytes", download.bytes())
@@ -120,10 +137,9 @@ final class SnapshotSave extends CallCommand {
                     .field("endpoint", calls.endpoint().toString())
                     .field("maybe_behind", download.maybeBehind())
                     .endObject()
-                    .take());
-        } else {
-            context.println("saved " + file + ": revision " + download.revision() + ", " + Text.bytes(download.bytes())
-                    + ", sha256 " + download.sha256());
+                    .take();
         }
+        return "saved " + file + ": revision " + download.revision() + ", " + Text.bytes(download.bytes()) + ", sha256 "
+                + download.sha256();
     }
 }

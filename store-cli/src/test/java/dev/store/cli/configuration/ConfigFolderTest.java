@@ -22,6 +22,7 @@ import dev.store.cli.command.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -263,5 +264,19 @@ class ConfigFolderTest {
         CommandRun broken =
                 new CommandRun().run("config", "import", folder.resolve("full").toString());
         assertThat(broken.err()).contains("manifest.json").contains("expected: what export writes");
+    }
+
+    @Test
+    void onlyTheOwnerCanReadAnExport() throws IOException {
+        export("ex", "", entry("pay/a", "1"));
+        Files.setPosixFilePermissions(
+                folder.resolve("ex").resolve(files("ex").get(0)), PosixFilePermissions.fromString("rw-r--r--"));
+        export("ex", "", entry("pay/a", "2"));
+
+        try (Stream<Path> all = Files.walk(folder.resolve("ex"))) {
+            assertThat(all).hasSize(4).allSatisfy(path -> assertThat(
+                            PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
+                    .endsWith("------"));
+        }
     }
 }

@@ -10,11 +10,13 @@ import dev.store.api.v1.ResponseHeader;
 import dev.store.api.v1.SnapshotChunk;
 import dev.store.api.v1.SnapshotHead;
 import dev.store.cli.CommandRun;
+import dev.store.cli.NamedPipe;
 import dev.store.cli.ScriptedMember;
 import dev.store.cli.command.ExitCode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
@@ -112,5 +114,32 @@ class SnapshotSaveTest {
         assertThat(folder.resolve("backup")).hasContent("older");
         assertThat(save(chunks(right()), "--force").exitCode()).isEqualTo(ExitCode.OK);
         assertThat(folder.resolve("backup")).hasContent("all of it");
+    }
+
+    @Test
+    void onlyTheOwnerCanReadASnapshot() throws Exception {
+        Path file = Files.writeString(folder.resolve("backup"), "older");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+
+        save(chunks(right()), "--force");
+
+        assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
+
+    @Test
+    void aPipeIsWrittenAndNotReplaced() throws Exception {
+        Path pipe = NamedPipe.create(folder.resolve("backup"));
+        Process reader = new ProcessBuilder("cat", pipe.toString()).start();
+        try {
+            CommandRun run = save(chunks(right()));
+
+            assertThat(run.exitCode()).as(run.err()).isEqualTo(ExitCode.OK);
+            assertThat(run.out()).isEmpty();
+            assertThat(run.err()).contains("revision 42");
+            assertThat(reader.getInputStream()).hasContent("all of it");
+            assertThat(Files.isRegularFile(pipe)).isFalse();
+        } finally {
+            reader.destroy();
+        }
     }
 }
