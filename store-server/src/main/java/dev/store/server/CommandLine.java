@@ -2,6 +2,7 @@ package dev.store.server;
 
 import dev.store.server.settings.SettingsException;
 import dev.store.server.settings.SettingsReference;
+import dev.store.server.settings.SettingsSources;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -65,11 +66,17 @@ record CommandLine(Action action, @Nullable Path file, boolean json, Map<String,
         return new CommandLine(action, file, json, flags);
     }
 
-    /** The file to read: the one named by a flag, else the one named by {@code STORE_CONFIG}, else none. */
+    /**
+     * Returns the settings file: the one named by {@code --config}, else by {@code STORE_CONFIG}, else null. The command line
+     * also uses that variable for its contexts file, which the server ignores.
+     */
     @Nullable
     Path fileOr(Map<String, String> environment) {
         String named = environment.getOrDefault("STORE_CONFIG", "");
-        return file != null || named.isEmpty() ? file : Path.of(named);
+        if (file != null || named.isEmpty()) {
+            return file;
+        }
+        return SettingsSources.isContextsFile(Path.of(named)) ? null : Path.of(named);
     }
 
     private static boolean isJson(String format, List<String> problems) {

@@ -11,7 +11,8 @@ import picocli.CommandLine.Command;
         header = "Name clusters, with all that it takes to talk to them.",
         description = {
             "Commands talk to the current one, unless options or variables say otherwise. They are kept in",
-            "$$STORE_CONFIG, else store/contexts.yaml in $$XDG_CONFIG_HOME or ~/.config."
+            "$$STORE_CONTEXTS_FILE, else $$STORE_CONFIG unless it holds a node's settings,",
+            "else store/contexts.yaml in $$XDG_CONFIG_HOME or ~/.config."
         },
         synopsisSubcommandLabel = "COMMAND",
         footer = {

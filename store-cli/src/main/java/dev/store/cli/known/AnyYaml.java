@@ -4,35 +4,40 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 
 /** Reads the file of contexts as people write it: comments, other quotes, lists of endpoints, JSON. */
 final class AnyYaml {
+    private static final Set<String> NODE_SECTIONS = Set.of(
+            "access",
+            "audit",
+            "checks",
+            "client",
+            "cluster",
+            "dns",
+            "history",
+            "http",
+            "limits",
+            "log",
+            "node",
+            "peer",
+            "raft",
+            "snapshot",
+            "tls",
+            "tracing");
+
     private AnyYaml() {}
 
     /** @throws IllegalArgumentException if it is no YAML, or not about contexts */
     static KnownClusters read(String text) {
-        // All values are texts: a token of digits is no number.
-        LoadSettings settings = LoadSettings.builder()
-                .setSchema(new FailsafeSchema())
-                .setMaxAliasesForCollections(10)
-                .build();
-        Object document;
-        try {
-            document = new Load(settings).loadFromString(text);
-        } catch (MarkedYamlEngineException e) {
-            throw new IllegalArgumentException(
-                    e.getProblemMark()
-                                    .map(mark -> "line " + (mark.getLine() + 1) + ": ")
-                                    .orElse("") + e.getProblem() + " (expected: YAML)",
-                    e);
-        } catch (YamlEngineException e) {
-            throw new IllegalArgumentException(e.getMessage() + " (expected: YAML)", e);
-        }
+        Object document = load(text);
         if (document == null || "".equals(document)) {
             return KnownClusters.NONE;
         }
@@ -49,6 +54,37 @@ final class AnyYaml {
             }
         }
         return new KnownClusters(current, all);
+    }
+
+    /** Returns whether the text has a section of a node's settings, and nothing of a contexts file. */
+    static boolean isNodeSettings(String text) {
+        return load(text) instanceof Map<?, ?> top
+                && !top.containsKey("contexts")
+                && !top.containsKey("current")
+                && top.keySet().stream()
+                        .anyMatch(key ->
+                                NODE_SECTIONS.contains(String.valueOf(key).split("\\.", 2)[0]));
+    }
+
+    private static @Nullable Object load(String text) {
+        // All values are texts: a token of digits is no number.
+        LoadSettings settings = LoadSettings.builder()
+                .setSchema(new FailsafeSchema())
+                // The parser gives an empty value this tag, which the schema does not have.
+                .setTagConstructors(Map.of(Tag.NULL, node -> ""))
+                .setMaxAliasesForCollections(10)
+                .build();
+        try {
+            return new Load(settings).loadFromString(text);
+        } catch (MarkedYamlEngineException e) {
+            throw new IllegalArgumentException(
+                    e.getProblemMark()
+                                    .map(mark -> "line " + (mark.getLine() + 1) + ": ")
+                                    .orElse("") + e.getProblem() + " (expected: YAML)",
+                    e);
+        } catch (YamlEngineException e) {
+            throw new IllegalArgumentException(e.getMessage() + " (expected: YAML)", e);
+        }
     }
 
     private static KnownCluster one(String name, Object fields) {

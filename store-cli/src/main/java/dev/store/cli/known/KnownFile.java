@@ -1,6 +1,7 @@
 package dev.store.cli.known;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.files.InputFiles;
 import dev.store.api.text.Utf8Text;
 import dev.store.cli.command.ExitCode;
 import dev.store.cli.command.LocalFailure;
@@ -23,7 +24,7 @@ public final class KnownFile {
             EnumSet.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
     private static final Set<PosixFilePermission> OWNERS_FOLDER = EnumSet.of(
             PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE, PosixFilePermission.OWNER_EXECUTE);
-    private static final long MOST_BYTES = 1024 * 1024;
+    private static final int MOST_BYTES = 1024 * 1024;
 
     private final @Nullable String path;
 
@@ -31,11 +32,18 @@ public final class KnownFile {
         this.path = path;
     }
 
-    /** The one that the variables of a process name, whether it exists or not. */
+    /**
+     * Returns the file that the environment selects, which may not exist yet. {@code STORE_CONFIG} also names the settings of
+     * a node, so it is ignored when its file holds such settings.
+     */
     public static KnownFile of(Map<String, String> environment) {
-        String named = environment.get("STORE_CONFIG");
-        if (named != null && !named.isEmpty()) {
-            return new KnownFile(named);
+        String own = environment.getOrDefault("STORE_CONTEXTS_FILE", "");
+        if (!own.isEmpty()) {
+            return new KnownFile(own);
+        }
+        String shared = environment.getOrDefault("STORE_CONFIG", "");
+        if (!shared.isEmpty() && !holdsNodeSettings(new File(shared))) {
+            return new KnownFile(shared);
         }
         String folder = environment.get("XDG_CONFIG_HOME");
         if (folder == null || folder.isEmpty()) {
@@ -43,6 +51,24 @@ public final class KnownFile {
             folder = home == null || home.isEmpty() ? null : home + "/.config";
         }
         return new KnownFile(folder == null ? null : folder + "/store/contexts.yaml");
+    }
+
+    private static boolean holdsNodeSettings(File file) {
+        if (!file.isFile()) {
+            return false;
+        }
+        try {
+            String text = content(file);
+            return PlainYaml.read(text) == null && AnyYaml.isNodeSettings(text);
+        } catch (IOException | IllegalArgumentException e) {
+            return false; // Reading it as contexts reports the problem.
+        }
+    }
+
+    private static String content(File file) throws IOException {
+        try (InputStream in = new FileInputStream(file)) {
+            return Utf8Text.of(ByteString.copyFrom(InputFiles.read(in, "content", MOST_BYTES)));
+        }
     }
 
     /** Where it is, for messages. */
@@ -64,11 +90,11 @@ public final class KnownFile {
         if (file == null || !file.exists()) {
             return KnownClusters.NONE;
         }
-        if (!file.isFile() || file.length() > MOST_BYTES) {
-            throw damaged("no file of contexts");
+        if (file.isDirectory()) {
+            throw damaged("a directory (expected: a contexts file)");
         }
-        try (InputStream in = new FileInputStream(file)) {
-            String text = Utf8Text.of(ByteString.copyFrom(in.readAllBytes()));
+        try {
+            String text = content(file);
             KnownClusters plain = PlainYaml.read(text);
             return plain != null ? plain : AnyYaml.read(text);
         } catch (IOException e) {
@@ -82,7 +108,7 @@ public final class KnownFile {
         return new LocalFailure(
                 "LOCAL_FAILURE",
                 path + ": " + why,
-                "Mend the file, or move it away: `store context add` makes a new one.",
+                "Correct this contexts file, or set STORE_CONTEXTS_FILE to another path and run `store context add`.",
                 ExitCode.FAILED);
     }
 
@@ -90,9 +116,15 @@ public final class KnownFile {
     public void write(KnownClusters clusters) throws IOException {
         if (path == null) {
             throw new LocalFailure(
-                    "LOCAL_FAILURE", "there is no place for contexts", "Set HOME or STORE_CONFIG.", ExitCode.FAILED);
+                    "LOCAL_FAILURE",
+                    "there is no place for contexts",
+                    "Set HOME or STORE_CONTEXTS_FILE.",
+                    ExitCode.FAILED);
         }
         Path file = Path.of(path).toAbsolutePath();
+        if (InputFiles.isPipe(file)) {
+            throw damaged("a pipe or device, in which contexts cannot be saved (expected: a regular file)");
+        }
         // People keep such files elsewhere and link to them.
         Path real = Files.exists(file) ? file.toRealPath() : file;
         Path folder = real.getParent();

@@ -122,4 +122,35 @@ class KnownFileTest {
         assertThat(folder.resolve("contexts.yaml")).isSymbolicLink();
         assertThat(real).content().contains("h:1");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node:\n  name: n1\ntls:\n", "cluster.name: shop\n", "{\"tls\": {\"mode\": \"require\"}}"})
+    void theSettingsOfANodeAreNeitherReadNorOverwritten(String settings) throws IOException {
+        Path node = Files.writeString(folder.resolve("store.yaml"), settings);
+        KnownFile file = KnownFile.of(Map.of("STORE_CONFIG", node.toString(), "XDG_CONFIG_HOME", folder.toString()));
+
+        assertThat(file.read().all()).isEmpty();
+        file.write(KnownClusters.NONE.with("a", KnownCluster.unknown()));
+
+        assertThat(node).hasContent(settings);
+        assertThat(folder.resolve("store/contexts.yaml")).content().contains("  a:");
+    }
+
+    @Test
+    void everyReleasedSectionIdentifiesTheSettingsOfANode() throws IOException {
+        assertThat(Files.readAllLines(Path.of("../store-server/src/test/resources/released/settings.txt")))
+                .isNotEmpty()
+                .allMatch(line -> AnyYaml.isNodeSettings(line.substring(0, line.indexOf('.')) + ": {}"));
+    }
+
+    @Test
+    void aMisspelledContextsFileIsNotTakenForSettings() {
+        assertThatThrownBy(() -> read("context:\n  a:\n")).hasMessageContaining("expected: current, contexts");
+    }
+
+    @Test
+    void theVariableForContextsAloneWins() {
+        assertThat(KnownFile.of(Map.of("STORE_CONTEXTS_FILE", "/a.yaml", "STORE_CONFIG", "/b.yaml")))
+                .hasToString("/a.yaml");
+    }
 }

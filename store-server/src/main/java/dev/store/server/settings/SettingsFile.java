@@ -1,12 +1,15 @@
 package dev.store.server.settings;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.files.InputFiles;
 import dev.store.api.text.Utf8Text;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
@@ -23,7 +26,8 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /** Reads {@code store.yaml} into texts with the lines they stand on. */
 final class SettingsFile {
-    private static final long MAX_BYTES = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
+    private static final Set<String> CONTEXTS_KEYS = Set.of("current", "contexts");
 
     private final Catalog catalog;
     private final String label;
@@ -45,7 +49,7 @@ final class SettingsFile {
                 problems.add(file + ": " + size + " bytes (expected: at most " + MAX_BYTES + ")");
                 return Map.of();
             }
-            reader.parse(Utf8Text.of(ByteString.copyFrom(Files.readAllBytes(file))));
+            reader.parse(text(file));
         } catch (IllegalArgumentException e) {
             problems.add(file + ": " + e.getMessage());
         } catch (IOException e) {
@@ -54,15 +58,36 @@ final class SettingsFile {
         return reader.given;
     }
 
+    /** Returns whether a regular file has the top-level keys of the command line's contexts file, and no others. */
+    static boolean holdsContexts(Path file) {
+        try {
+            return Files.isRegularFile(file)
+                    && compose(file.toString(), text(file)).orElse(null) instanceof MappingNode root
+                    && !root.getValue().isEmpty()
+                    && root.getValue().stream()
+                            .allMatch(entry -> entry.getKeyNode() instanceof ScalarNode key
+                                    && CONTEXTS_KEYS.contains(key.getValue()));
+        } catch (IOException | IllegalArgumentException | YamlEngineException e) {
+            return false; // Reading it as settings reports the problem.
+        }
+    }
+
+    private static String text(Path file) throws IOException {
+        return Utf8Text.of(ByteString.copyFrom(InputFiles.read(file, MAX_BYTES)));
+    }
+
+    private static Optional<Node> compose(String label, String text) {
+        return new Compose(LoadSettings.builder()
+                        .setLabel(label)
+                        .setSchema(new CoreSchema())
+                        .setMaxAliasesForCollections(0)
+                        .build())
+                .composeString(text);
+    }
+
     private void parse(String text) {
         try {
-            new Compose(LoadSettings.builder()
-                            .setLabel(label)
-                            .setSchema(new CoreSchema())
-                            .setMaxAliasesForCollections(0)
-                            .build())
-                    .composeString(text)
-                    .ifPresent(this::readRoot);
+            compose(label, text).ifPresent(this::readRoot);
         } catch (MarkedYamlEngineException e) {
             problems.add(e.getProblemMark().map(this::at).orElse(label) + ": not YAML: " + e.getProblem());
         } catch (YamlEngineException e) {

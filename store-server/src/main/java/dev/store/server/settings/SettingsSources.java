@@ -20,10 +20,24 @@ public record SettingsSources(@Nullable Path file, Map<String, String> environme
     /** Files of variables for containers keep the quotes that a shell would take off. */
     private static final Pattern QUOTED = Pattern.compile("^([\"'])(.*)\\1$", Pattern.DOTALL);
 
+    /**
+     * The variables that Kubernetes sets in a pod for each Service of its namespace. A Service named {@code store-client}
+     * gives {@code STORE_CLIENT_PORT}, {@code STORE_CLIENT_SERVICE_HOST} and so on.
+     */
+    private static final Pattern SERVICE_LINK = Pattern.compile(
+            ".+_(SERVICE_HOST|SERVICE_PORT(_[A-Z0-9_]+)?|PORT_[0-9]+_(TCP|UDP|SCTP)(_PROTO|_PORT|_ADDR)?)");
+
+    private static final Pattern SERVICE_URL = Pattern.compile("(tcp|udp|sctp)://.+");
+
     public SettingsSources {
         environment = Map.copyOf(environment);
         // The order in which flags were given is the order in which problems are reported.
         flags = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(flags));
+    }
+
+    /** Returns whether the file is a contexts file of the command line, and so holds no settings. */
+    public static boolean isContextsFile(Path file) {
+        return SettingsFile.holdsContexts(file);
     }
 
     /** What counts for each setting. */
@@ -56,11 +70,17 @@ public record SettingsSources(@Nullable Path file, Map<String, String> environme
             String name = names.get(variable);
             if (name != null) {
                 given.put(name, new GivenText(QUOTED.matcher(text.strip()).replaceFirst("$2"), variable));
-            } else if (prefixes.stream().anyMatch(variable::startsWith)) {
+            } else if (prefixes.stream().anyMatch(variable::startsWith) && !isSetByKubernetes(variable, text)) {
                 problems.add(
                         variable + ": unknown environment variable" + Suggestion.forName(variable, names.keySet()));
             }
         });
         return given;
+    }
+
+    /** {@code STORE_CLIENT_PORT=7400} is a user's mistake and is reported. Kubernetes gives that variable a URL. */
+    private static boolean isSetByKubernetes(String variable, String value) {
+        return SERVICE_LINK.matcher(variable).matches()
+                || (variable.endsWith("_PORT") && SERVICE_URL.matcher(value).matches());
     }
 }

@@ -1,0 +1,44 @@
+package dev.store.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code STORE_CONFIG} names either the settings of a node or the contexts of the command line. */
+class SharedConfigVariableTest {
+    private final CommandLine command = CommandLine.parse(List.of());
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void aContextsFileIsIgnored() throws IOException {
+        Path file = Files.writeString(folder.resolve("c.yaml"), "current: a\ncontexts:\n  a:\n    token: x\n");
+
+        assertThat(command.fileOr(Map.of("STORE_CONFIG", file.toString()))).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node: {name: a}", "", "contexts: {}\nnode: {name: a}", "node: ["})
+    void anyOtherFileIsReadAsSettings(String content) throws IOException {
+        Path file = Files.writeString(folder.resolve("store.yaml"), content);
+
+        assertThat(command.fileOr(Map.of("STORE_CONFIG", file.toString()))).isEqualTo(file);
+    }
+
+    /** A mistyped path must not start a node with the default settings. */
+    @Test
+    void aMissingFileIsNotIgnored() {
+        Path file = folder.resolve("absent.yaml");
+
+        assertThat(command.fileOr(Map.of("STORE_CONFIG", file.toString()))).isEqualTo(file);
+    }
+}
