@@ -69,6 +69,9 @@ final class Connections {
         if (tls != null) {
             tls.serveGrpc(connection);
         }
+        if (http != null) {
+            EarlyHalfClose.install(connection);
+        }
         SocketAddress caller = connection.remoteAddress();
         if (caller != null) {
             open.put(caller, connection);

@@ -54,6 +54,7 @@ final class FirstBytes extends ChannelDuplexHandler {
         if (http != null && same < HTTP_2.length() && beginsHttp1(first)) {
             takeFromGrpc(context, all, http);
         } else {
+            EarlyHalfClose.release(context.channel(), false);
             var unused = held().removeAndWriteAll();
             context.flush();
             context.pipeline().remove(this);

@@ -46,6 +46,7 @@ public final class HandoverPort implements AutoCloseable {
                         if (tls != null) {
                             tls.serveHttp(connection);
                         }
+                        EarlyHalfClose.install(connection);
                         connection.pipeline().addLast(new Caller(handover));
                     }
                 })

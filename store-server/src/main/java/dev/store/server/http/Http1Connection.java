@@ -66,11 +66,6 @@ final class Http1Connection extends ChannelDuplexHandler {
     }
 
     @Override
-    public void handlerAdded(ChannelHandlerContext context) {
-        context.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
-    }
-
-    @Override
     public void handlerRemoved(ChannelHandlerContext context) {
         if (timeout != null) {
             timeout.cancel(false);

@@ -1,5 +1,6 @@
 package dev.store.server.http;
 
+import dev.store.server.edge.EarlyHalfClose;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
@@ -28,6 +29,7 @@ final class Http1Detector extends ByteToMessageDecoder {
         if (codec != null) {
             pipeline.addAfter(codec.name(), null, new Http1Connection());
         }
+        EarlyHalfClose.release(context.channel(), codec != null);
         pipeline.remove(this);
     }
 }

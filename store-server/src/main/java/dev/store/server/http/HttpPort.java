@@ -9,6 +9,7 @@ import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
 import dev.store.api.Limits;
+import dev.store.server.edge.EarlyHalfClose;
 import dev.store.server.edge.GrpcPort;
 import dev.store.server.edge.HttpHandover;
 import dev.store.server.settings.Endpoint;
@@ -98,6 +99,7 @@ public final class HttpPort {
             if (tls != null) {
                 tls.serveHttp(pipeline.channel());
             }
+            EarlyHalfClose.install(pipeline.channel());
         });
         return start(builder, new InetSocketAddress(listen.host(), listen.port()));
     }

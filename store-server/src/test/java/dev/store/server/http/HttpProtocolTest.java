@@ -6,6 +6,7 @@ import com.linecorp.armeria.client.WebClient;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.RequestHeaders;
 import dev.store.api.v1.StatusRequest;
+import dev.store.server.testing.TestAuthority;
 import dev.store.server.testing.TestCluster;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
@@ -17,8 +18,11 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -36,10 +40,17 @@ class HttpProtocolTest {
     static Path folder;
 
     private static TestCluster cluster;
+    private static SSLContext tls;
 
     @BeforeAll
-    static void start() throws IOException {
-        cluster = TestCluster.start(folder, 1, Map.of("http.listen", "127.0.0.1:0"));
+    static void start() throws Exception {
+        TestAuthority authority = new TestAuthority(folder, "ca");
+        authority.write("n1", "CN=n1", List.of("n1.member.store"));
+        tls = SSLContext.getInstance("TLSv1.3");
+        tls.init(null, new TrustManager[] {authority.ca().toTrustManager()}, null);
+        Map<String, String> settings = new HashMap<>(authority.settings("n1", "accept"));
+        settings.put("http.listen", "127.0.0.1:0");
+        cluster = TestCluster.start(folder.resolve("data"), 1, settings);
     }
 
     @AfterAll
@@ -106,6 +117,29 @@ class HttpProtocolTest {
         assertThat(halfClosed(port, requests))
                 .containsSubsequence("200 OK", "true", "200 OK", "revision", "200 OK", "propertySources", "200 OK")
                 .contains("</applications>");
+    }
+
+    /** The end of input races with the end of the handshake and with the hand-over, so this is repeated. */
+    @ParameterizedTest
+    @MethodSource("ports")
+    void aClientMayHalfCloseRightAfterItsTlsHandshake(int port) throws IOException {
+        for (int i = 0; i < 10; i++) {
+            try (Socket socket = tls.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port)) {
+                socket.setTcpNoDelay(true);
+                socket.getOutputStream()
+                        .write(request("PUT /v1/kv/tls", "", "x").getBytes(StandardCharsets.US_ASCII));
+                socket.shutdownOutput();
+
+                assertThat(readAll(socket)).startsWith("HTTP/1.1 200").endsWith("true");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("ports")
+    void halfClosingEndsAConnectionThatIsEmptyOrHttp2(int port) throws IOException {
+        assertThat(halfClosed(port, "")).isEmpty();
+        assertThat(halfClosed(port, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")).doesNotContain("HTTP/1.1");
     }
 
     @ParameterizedTest
