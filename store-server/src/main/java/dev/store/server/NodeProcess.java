@@ -1,5 +1,6 @@
 package dev.store.server;
 
+import dev.store.raft.consensus.FatalHandler;
 import dev.store.server.settings.EffectiveSettings;
 import dev.store.server.settings.ServerSettings;
 import dev.store.server.settings.SettingsPrinter;
@@ -12,15 +13,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A node that is the whole process: starts it, and ends the process with it. */
-final class NodeProcess {
+final class NodeProcess implements FatalHandler {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
 
-    private final StoreServer server;
+    private final ServerSettings settings;
     private final Duration patience;
+    /** Null until the node has started. Guarded by this. */
+    private @Nullable StoreServer server;
 
-    private NodeProcess(StoreServer server, Duration patience) {
-        this.server = server;
-        this.patience = patience;
+    private NodeProcess(ServerSettings settings) {
+        this.settings = settings;
+        this.patience = settings.node().shutdownTimeout();
     }
 
     /**
@@ -51,7 +54,8 @@ final class NodeProcess {
             settings.dns().listen().ifPresent(listen -> PortCheck.check("dns.listen", listen));
         }
         DataFolder.check(settings.node().data());
-        NodeProcess process = new NodeProcess(open(settings), settings.node().shutdownTimeout());
+        NodeProcess process = new NodeProcess(settings);
+        process.open();
         Runtime.getRuntime().addShutdownHook(new Thread(process::stop, "store-stop"));
         Thread keepAlive = new Thread(NodeProcess::watchMemory, "store-main");
         keepAlive.setDaemon(false);
@@ -83,9 +87,38 @@ final class NodeProcess {
         }
     }
 
-    private static StoreServer open(ServerSettings settings) {
+    @Override
+    public void fatal(String reason, @Nullable Throwable cause) {
+        halt(reason, cause);
+    }
+
+    @Override
+    public void restart(String reason) {
+        LOG.info("restarting in the same process: {}", reason);
+        new Thread(this::reopen, "store-restart").start();
+    }
+
+    private synchronized void reopen() {
         try {
-            return StoreServer.start(settings, NodeProcess::halt);
+            close();
+            open();
+        } catch (StartFailure e) {
+            halt(e.exitCode(), String.valueOf(e.getMessage()), e);
+        } catch (RuntimeException e) {
+            halt(ExitCode.FAILED, "the restart failed", e);
+        }
+    }
+
+    private synchronized void close() {
+        if (server != null) {
+            server.close();
+            server = null;
+        }
+    }
+
+    private synchronized void open() {
+        try {
+            server = StoreServer.start(settings, this);
         } catch (TlsException e) {
             throw new StartFailure(ExitCode.BAD_SETTINGS, String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
@@ -101,7 +134,7 @@ final class NodeProcess {
         watchdog.setDaemon(true);
         watchdog.start();
         try {
-            server.close();
+            close();
         } catch (RuntimeException e) {
             LOG.error("stopping failed: exit={}", ExitCode.FAILED.code(), e);
             Runtime.getRuntime().halt(ExitCode.FAILED.code());

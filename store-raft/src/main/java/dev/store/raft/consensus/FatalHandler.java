@@ -16,4 +16,14 @@ public interface FatalHandler {
      * @param cause what was thrown, if anything was
      */
     void fatal(String reason, @Nullable Throwable cause);
+
+    /**
+     * Asks for the member to be closed and started again with the same settings. Nothing has failed. Like {@link #fatal}, it
+     * must not wait for the replica.
+     *
+     * @param reason why, for people
+     */
+    default void restart(String reason) {
+        fatal(reason + "; start it again", null);
+    }
 }

@@ -55,6 +55,7 @@ final class LocalMember implements MemberCalls {
     private final UnaryOperator<List<Long>> renewable;
     private final Membership membership;
     private final Voters voters;
+    private final Supplier<List<String>> mayStartEmpty;
     private final Supplier<StatusResponse> status;
 
     LocalMember(Parts parts) {
@@ -68,6 +69,7 @@ final class LocalMember implements MemberCalls {
         this.renewable = parts.renewable();
         this.membership = parts.membership();
         this.voters = parts.voters();
+        this.mayStartEmpty = parts.mayStartEmpty();
         this.status = parts.status();
     }
 
@@ -87,6 +89,7 @@ final class LocalMember implements MemberCalls {
             UnaryOperator<List<Long>> renewable,
             Membership membership,
             Voters voters,
+            Supplier<List<String>> mayStartEmpty,
             Supplier<StatusResponse> status) {}
 
     @Override
@@ -111,7 +114,7 @@ final class LocalMember implements MemberCalls {
 
     @Override
     public CompletableFuture<Following> following() {
-        return CompletableFuture.completedFuture(voters.ownFollowing());
+        return CompletableFuture.completedFuture(voters.ownFollowing().withMayStartEmpty(mayStartEmpty.get()));
     }
 
     @Override

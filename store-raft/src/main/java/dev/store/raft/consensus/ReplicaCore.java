@@ -10,6 +10,8 @@ import dev.store.raft.consensus.leadership.LeaderFailureDetector;
 import dev.store.raft.consensus.leadership.Leadership;
 import dev.store.raft.consensus.leadership.Quorum;
 import dev.store.raft.consensus.log.LogDamage;
+import dev.store.raft.consensus.membership.EmptyStart;
+import dev.store.raft.consensus.membership.FounderRules;
 import dev.store.raft.consensus.membership.Membership;
 import dev.store.raft.consensus.membership.MembershipUpkeep;
 import dev.store.raft.consensus.membership.VoterProbe;
@@ -122,6 +124,8 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         this.snapshots = new SnapshotStore(options.dataFolder());
         this.disk = new DiskSpace(options.dataFolder());
         StartChecks.openFiles(options, snapshots);
+        EmptyStart emptyStart = new EmptyStart(options, parts.members(), parts.fatal()::restart);
+        emptyStart.beforeRatis(snapshots.latest() != null);
         LiveFolders live = new LiveFolders(
                 options.dataFolder(), folder -> parts.keyspaces().open(folder, watches.listener(), parts.leases()));
         this.machine = new StoreStateMachine(snapshots, live, holder, applied, this);
@@ -141,19 +145,8 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         this.caughtUpMembers = new CaughtUpMembers(raft::division, appenders);
         Status.Parts figures = new Status.Parts(raft, leadership, holder, applied, machine, snapshots, disk);
         this.status = new Status(options, parts.version(), figures);
-        this.care = new MembershipUpkeep(options, raft, membership, leadership);
-        this.local = new LocalMember(new LocalMember.Parts(
-                proposer,
-                disk,
-                readIndex,
-                leadership,
-                holder,
-                applied,
-                parts.leases(),
-                ids -> holder.with(state -> restored.renewable(state, ids)),
-                membership,
-                voters,
-                () -> care.explain(status.response(watches.hub().size()))));
+        this.care = new MembershipUpkeep(options, raft, membership, leadership, emptyStart);
+        this.local = newLocalMember(voters);
         this.leader = new Leader(raft::division, leadership, local, raft.endpoints(), timer);
         this.linearizableReads = new LinearizableReads(
                 () -> leader.callOnce(member -> member.readIndex(voters.own())),
@@ -166,6 +159,22 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
                 observer, observer::refuses, options.timings().electionMin());
         this.periodicWork = new PeriodicWork(new PeriodicWork.Parts(
                 leadership, this::stillLeads, parts.leases(), proposer, caughtUpMembers, status, failureDetector));
+    }
+
+    private LocalMember newLocalMember(Voters voters) {
+        return new LocalMember(new LocalMember.Parts(
+                proposer,
+                disk,
+                readIndex,
+                leadership,
+                holder,
+                applied,
+                parts.leases(),
+                ids -> holder.with(state -> restored.renewable(state, ids)),
+                membership,
+                voters,
+                () -> FounderRules.mayStartEmpty(raft.division(), appenders),
+                () -> care.explain(status.response(watches.hub().size()))));
     }
 
     private Proposer newProposer(String name) {

@@ -1,6 +1,7 @@
 package dev.store.raft.consensus;
 
 import dev.store.raft.consensus.folder.DataFolder;
+import dev.store.raft.consensus.transport.FounderGate;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -94,6 +95,12 @@ final class Supervisor {
 
     /** Why the division has closed. The others' order to shut down is told a moment after it was carried out. */
     private @Nullable String closed(boolean removed) {
+        FounderGate gate = core.raft().recipientCheck().founderGate();
+        if (gate.isClosed() && core.machine().isDismissed()) {
+            // The leader knows this node's predecessor under another id. EmptyStart restarts the node as a replacement.
+            gate.noteClusterExists();
+            return null;
+        }
         if (removed || core.machine().isDismissed()) {
             return removedMessage();
         }

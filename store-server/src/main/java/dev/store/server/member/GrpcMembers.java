@@ -64,6 +64,14 @@ public final class GrpcMembers implements Members, AutoCloseable {
         return peer(clientEndpoint).calls;
     }
 
+    @Override
+    public void disconnect(String clientEndpoint) {
+        Peer gone = peers.remove(clientEndpoint);
+        if (gone != null) {
+            gone.channel.shutdown();
+        }
+    }
+
     /** The connection to a member, for calls of members beside those of {@link MemberCalls}; names this cluster. */
     public Channel channel(String clientEndpoint) {
         ManagedChannel channel = peer(clientEndpoint).channel;

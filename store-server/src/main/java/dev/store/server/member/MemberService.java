@@ -72,6 +72,7 @@ public final class MemberService extends MemberGrpc.MemberImplBase {
                 .setSilentMs(following.silentMs())
                 .setLastTerm(following.lastTerm())
                 .setLastIndex(following.lastIndex())
+                .addAllMayStartEmpty(following.mayStartEmpty())
                 .build()));
     }
 

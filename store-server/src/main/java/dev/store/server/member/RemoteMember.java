@@ -91,7 +91,8 @@ final class RemoteMember implements MemberCalls {
                         answer.getLeader(),
                         answer.getSilentMs(),
                         answer.getLastTerm(),
-                        answer.getLastIndex()));
+                        answer.getLastIndex(),
+                        answer.getMayStartEmptyList()));
     }
 
     @Override

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
+import dev.store.raft.Members;
 import dev.store.server.peer.v1.VouchRequest;
 import dev.store.server.peer.v1.VouchResponse;
 import dev.store.server.peer.v1.VoucherGrpc;
@@ -105,6 +106,8 @@ public final class Vouching implements ServerInterceptor {
         return new StoreException(
                 ErrorCode.UNREACHABLE,
                 "caller: " + (member == null ? "says no name" : "member \"" + member + "\" does not vouch for it")
-                        + " (expected: a member of this cluster; one that has moved gets in during `store access mode observe`)");
+                        + " (expected: a member of this cluster; one that has moved gets in during `store access mode observe`)",
+                Map.of(Members.UNKNOWN_CALLER, "true"),
+                null);
     }
 }

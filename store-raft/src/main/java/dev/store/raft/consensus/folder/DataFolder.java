@@ -156,6 +156,19 @@ public final class DataFolder implements AutoCloseable {
         write(folder, new Identity(known.format(), known.member(), known.groupId(), known.createdMs()));
     }
 
+    /** Gives a directory without a log a new id, so that it joins as a new member. */
+    public static void assignFreshId(Path folder) throws IOException {
+        Identity known = read(folder.resolve(IDENTITY));
+        write(
+                folder,
+                new Identity(
+                        known.format(),
+                        known.member(),
+                        known.groupId(),
+                        known.createdMs(),
+                        RaftIds.fresh(known.member())));
+    }
+
     public static void write(Path folder, Identity identity) throws IOException {
         Folders.writeAtomically(folder.resolve(IDENTITY), identity.text().getBytes(StandardCharsets.UTF_8));
     }

@@ -20,6 +20,11 @@ public final class RaftIds {
         return name + MARK + String.format("%08x", ThreadLocalRandom.current().nextInt());
     }
 
+    /** Whether an id is a bare name, as the ids of founding members are. */
+    public static boolean isName(String id) {
+        return id.indexOf(MARK) < 0;
+    }
+
     /** The name in an id. */
     public static String name(String id) {
         int mark = id.indexOf(MARK);

@@ -16,8 +16,10 @@ import org.slf4j.LoggerFactory;
 public final class MembershipUpkeep {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipUpkeep.class);
     private static final long EVERY_MS = 500;
+    private static final long UNDECIDED_EVERY_MS = 100;
 
     private final RaftPort raft;
+    private final EmptyStart emptyStart;
     private final Relocation relocation;
     private final ReplacedMembers replaced;
     private final QuorumLoss missing;
@@ -26,8 +28,14 @@ public final class MembershipUpkeep {
     /** May wait for answers of members. */
     private final ScheduledExecutorService asking;
 
-    public MembershipUpkeep(ReplicaOptions options, RaftPort raft, Membership membership, Leadership leadership) {
+    public MembershipUpkeep(
+            ReplicaOptions options,
+            RaftPort raft,
+            Membership membership,
+            Leadership leadership,
+            EmptyStart emptyStart) {
         this.raft = raft;
+        this.emptyStart = emptyStart;
         this.relocation = new Relocation(options, raft, raft.endpoints());
         this.replaced = new ReplacedMembers(raft, membership);
         this.missing = new QuorumLoss(raft, new Voters(raft::division, raft.endpoints()), options.self());
@@ -44,12 +52,29 @@ public final class MembershipUpkeep {
      */
     public void beforeStart() {
         relocation.requireNoTwin();
+        emptyStart.guard(raft.recipientCheck().founderGate());
     }
 
     /** Ratis has begun, and has read the configuration. */
     public void start() {
         relocation.started();
         var unused = asking.scheduleWithFixedDelay(this::look, EVERY_MS, EVERY_MS, TimeUnit.MILLISECONDS);
+        decideSoon();
+    }
+
+    private void decideSoon() {
+        if (emptyStart.isUndecided() && !asking.isShutdown()) {
+            var unused = asking.schedule(this::decide, UNDECIDED_EVERY_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void decide() {
+        try {
+            emptyStart.look(raft);
+        } catch (RuntimeException e) {
+            LOG.warn("cannot decide whether this node replaces a member", e);
+        }
+        decideSoon();
     }
 
     /** Adds to a status why there is no leader, and which members are being replaced. */

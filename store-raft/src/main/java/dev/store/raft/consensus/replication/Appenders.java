@@ -3,6 +3,7 @@ package dev.store.raft.consensus.replication;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -14,10 +15,20 @@ import org.jspecify.annotations.Nullable;
 /** The newest appender for each follower. */
 public final class Appenders {
     private final Map<RaftPeerId, LogAppender> byFollower = new ConcurrentHashMap<>();
+    private final Set<RaftPeerId> restarted = ConcurrentHashMap.newKeySet();
 
     /** An appender was made; it replaces an earlier one for the same follower. */
     void started(LogAppender appender) {
+        if (byFollower.containsKey(appender.getFollowerId())) {
+            restarted.add(appender.getFollowerId());
+        }
         byFollower.put(appender.getFollowerId(), appender);
+    }
+
+    /** Whether it is certain that a follower has never acknowledged an entry to this process. */
+    public boolean neverAcknowledged(RaftPeerId follower) {
+        LogAppender appender = byFollower.get(follower);
+        return appender != null && appender.getFollower().getMatchIndex() < 0 && !restarted.contains(follower);
     }
 
     /** The appender for a follower, if this member leads or once led; it may have stopped. */

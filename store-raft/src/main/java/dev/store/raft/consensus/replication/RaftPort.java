@@ -78,7 +78,7 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
         this.self = RaftPeerId.valueOf(DataFolder.raftId(options.dataFolder()));
         // One that joins starts as a learner of its own, who never campaigns; the leader's log tells it the members.
         // With Ratis' empty group it would be a follower, campaign when the leader is lost, and be told to shut down.
-        List<RaftPeer> peers = options.initialMembers().isEmpty()
+        List<RaftPeer> peers = options.initialMembers().isEmpty() || !RaftIds.isName(self.toString())
                 ? List.of(as(RaftPeerRole.LISTENER, peer(self, options.self())))
                 : options.initialMembers().stream().map(this::peer).toList();
         this.appends = new PeerExecutor(new NamedThreads("peer-calls-" + self));

@@ -35,6 +35,7 @@ public final class RecipientCheck implements ServerInterceptor {
     private final RaftPeerId self;
     private final ByteString id;
     private final ByteString name;
+    private final FounderGate founderGate = new FounderGate();
     /** Since when a leader has been trying to add this node under its bare name; 0 if none is. */
     private volatile long addedByNameSince;
 
@@ -54,6 +55,10 @@ public final class RecipientCheck implements ServerInterceptor {
     public boolean addedByNameFor(Duration time) {
         long since = addedByNameSince;
         return since != 0 && !calledById && System.nanoTime() - since > time.toNanos();
+    }
+
+    public FounderGate founderGate() {
+        return founderGate;
     }
 
     @Override
@@ -93,6 +98,10 @@ public final class RecipientCheck implements ServerInterceptor {
         }
         if (request != null && !calledById) {
             calledById = true;
+        }
+        String undecided = request == null ? null : founderGate.refusal(request, message);
+        if (undecided != null) {
+            return undecided;
         }
         // Two members with empty logs begin a cluster. But whoever has a log must ask somebody who remembers: Ratis
         // 3.3.0

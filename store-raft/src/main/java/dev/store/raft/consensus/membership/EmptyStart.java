@@ -1,0 +1,169 @@
+package dev.store.raft.consensus.membership;
+
+import dev.store.api.error.GrpcErrors;
+import dev.store.raft.Following;
+import dev.store.raft.Members;
+import dev.store.raft.PeerAddress;
+import dev.store.raft.ReplicaOptions;
+import dev.store.raft.consensus.folder.DataFolder;
+import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.folder.RaftIds;
+import dev.store.raft.consensus.membership.FounderRules.Verdict;
+import dev.store.raft.consensus.replication.RaftPort;
+import dev.store.raft.consensus.transport.FounderGate;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the other members whether a node that starts with an empty data directory and a list of founding members has lost its
+ * disk. If so, the node takes a new id and joins as a replacement.
+ *
+ * <p>The first round of questions runs before Ratis starts. If it decides nothing, as for the first node of a new cluster, the
+ * node starts behind a closed {@link FounderGate} and keeps asking. Ratis cannot change the id of a running server, so a later
+ * decision for a replacement restarts the replica.
+ */
+public final class EmptyStart {
+    private static final Logger LOG = LoggerFactory.getLogger(EmptyStart.class);
+
+    /** Only a member that drops packets or hangs takes this long. A closed port fails at once. */
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
+    /** How long the node waits for missing responses once it knows that the cluster exists. */
+    private static final Duration DECISION_TIMEOUT = Duration.ofSeconds(20);
+    /** The interval between rounds while there is no sign of a cluster. */
+    private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
+
+    private final ReplicaOptions options;
+    private final Members members;
+    private final Consumer<String> restart;
+
+    // Used by the starting thread, and then by the one thread that calls look.
+    private Verdict verdict = Verdict.FOUNDER;
+    private long askedAtNanos;
+    private long noClusterSeenAtNanos;
+
+    /** @param restart has the replica closed and opened again; receives the reason */
+    public EmptyStart(ReplicaOptions options, Members members, Consumer<String> restart) {
+        this.options = options;
+        this.members = members;
+        this.restart = restart;
+    }
+
+    /** Asks once if the data directory is empty. Must run before the node's id is read. */
+    public void beforeRatis(boolean hasSnapshot) throws IOException {
+        if (options.initialMembers().size() < 2
+                || hasSnapshot
+                || !RaftIds.isName(DataFolder.raftId(options.dataFolder()))
+                || Folders.list(DataFolder.logFolder(options)).stream()
+                        .anyMatch(file -> file.getFileName().toString().startsWith("log_"))) {
+            return;
+        }
+        verdict = ask();
+        noClusterSeenAtNanos = System.nanoTime();
+        if (verdict == Verdict.REPLACEMENT) {
+            becomeReplacement();
+        }
+    }
+
+    /** Closes the gate if nothing is decided yet. Must run before the Raft port opens. */
+    void guard(FounderGate gate) {
+        if (isUndecided()) {
+            gate.close(options.groupId());
+        }
+        if (verdict == Verdict.INCONCLUSIVE) {
+            gate.noteClusterExists();
+        }
+    }
+
+    boolean isUndecided() {
+        return verdict == Verdict.NO_CLUSTER_SEEN || verdict == Verdict.INCONCLUSIVE;
+    }
+
+    /** Asks again. Called periodically while {@link #isUndecided}; may block. */
+    void look(RaftPort raft) {
+        FounderGate gate = raft.recipientCheck().founderGate();
+        if (!gate.clusterExists()) {
+            noClusterSeenAtNanos = System.nanoTime();
+        }
+        Verdict found = verdict;
+        if (gate.isClosed() && (gate.clusterExists() || elapsed(askedAtNanos, IDLE_INTERVAL))) {
+            found = ask();
+        }
+        // A node behind a closed gate has a log only if it won the first election.
+        boolean hasLog = raft.division().getInfo().isAlive()
+                && raft.division().getRaftLog().getNextIndex() > 0;
+        if (found == Verdict.FOUNDER || !gate.isClosed() || hasLog) {
+            gate.open();
+            verdict = Verdict.FOUNDER;
+        } else if ((found == Verdict.REPLACEMENT || elapsed(noClusterSeenAtNanos, DECISION_TIMEOUT)) && gate.retire()) {
+            try {
+                becomeReplacement();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            verdict = Verdict.REPLACEMENT;
+            restart.accept("member \"" + options.self().name() + "\" has taken a new id to join as a replacement");
+        } else if (found == Verdict.INCONCLUSIVE) {
+            gate.noteClusterExists();
+        }
+    }
+
+    private void becomeReplacement() throws IOException {
+        DataFolder.assignFreshId(options.dataFolder());
+        LOG.warn(
+                "data directory {} is empty, but the cluster already exists: joining as a replacement for member {}. If this is"
+                        + " unexpected, check that node.data is correct and mounted",
+                options.dataFolder(),
+                options.self().name());
+    }
+
+    private Verdict ask() {
+        Map<PeerAddress, CompletableFuture<Following>> calls = new LinkedHashMap<>();
+        for (PeerAddress other : options.initialMembers()) {
+            if (!other.name().equals(options.self().name())) {
+                calls.put(other, call(other));
+            }
+        }
+        List<Following> responses = new ArrayList<>();
+        boolean enforcesAccess = false;
+        for (Map.Entry<PeerAddress, CompletableFuture<Following>> call : calls.entrySet()) {
+            try {
+                responses.add(call.getValue().join());
+            } catch (CompletionException e) {
+                enforcesAccess |= GrpcErrors.fromGrpc(e).details().containsKey(Members.UNKNOWN_CALLER);
+                // The member may just be starting. A backoff would delay the first calls of the new cluster.
+                members.disconnect(call.getKey().clientEndpoint());
+            }
+        }
+        askedAtNanos = System.nanoTime();
+        return enforcesAccess
+                ? Verdict.REPLACEMENT
+                : FounderRules.evaluate(
+                        options.self().name(), options.initialMembers().size(), responses);
+    }
+
+    private CompletableFuture<Following> call(PeerAddress other) {
+        try {
+            return members.at(other.clientEndpoint())
+                    .following()
+                    .copy()
+                    .orTimeout(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private static boolean elapsed(long sinceNanos, Duration time) {
+        return System.nanoTime() - sinceNanos > time.toNanos();
+    }
+}

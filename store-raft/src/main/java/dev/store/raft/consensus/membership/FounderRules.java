@@ -1,0 +1,92 @@
+package dev.store.raft.consensus.membership;
+
+import dev.store.raft.Following;
+import dev.store.raft.consensus.folder.RaftIds;
+import dev.store.raft.consensus.replication.Appenders;
+import java.util.Collection;
+import java.util.List;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+
+/**
+ * Decides whether a node with an empty data directory may use the id of a founding member. ADR 0018 explains the rules.
+ *
+ * <p>Joining under a new id is always safe. Keeping the id is safe only if no vote or acknowledgement of an earlier directory
+ * can still matter, which is the case in two situations:
+ *
+ * <ul>
+ *   <li>The cluster still has its first leader, and that leader has never received an acknowledgement from this member.
+ *       Enough other members must confirm the term that no majority can have elected a later leader.
+ *   <li>The cluster has two voters. The other voter then has every committed entry.
+ * </ul>
+ */
+public final class FounderRules {
+    private FounderRules() {}
+
+    /** What the responses of the other members say about a node with an empty data directory. */
+    enum Verdict {
+        /** No member that responded has a log. */
+        NO_CLUSTER_SEEN,
+        /** The cluster exists, but too few members responded. */
+        INCONCLUSIVE,
+        /** The node may keep its id. */
+        FOUNDER,
+        /** The node must join under a new id. */
+        REPLACEMENT
+    }
+
+    /** This member's contribution: the founding members against which it has no objection. */
+    public static List<String> mayStartEmpty(RaftServer.Division division, Appenders appenders) {
+        RaftConfiguration configuration = division.getRaftConf();
+        RaftPeerId leader = division.getInfo().getLeaderId();
+        TermIndex first = division.getRaftLog().getTermIndex(0);
+        boolean firstLeader = leader != null
+                && first != null
+                && first.getTerm() == division.getInfo().getCurrentTerm();
+        boolean twoVoters = configuration.getCurrentPeers().size() == 2
+                && configuration.getPreviousPeers().isEmpty()
+                && configuration.getPeer(division.getId()) != null;
+        boolean leads = division.getId().equals(leader);
+        return configuration.getCurrentPeers().stream()
+                .map(RaftPeer::getId)
+                .filter(id -> !id.equals(division.getId()) && RaftIds.isName(id.toString()))
+                .filter(id ->
+                        twoVoters || (firstLeader && (leads ? appenders.neverAcknowledged(id) : !id.equals(leader))))
+                .map(RaftPeerId::toString)
+                .toList();
+    }
+
+    /**
+     * Evaluates the responses.
+     *
+     * @param founders the number of founding members, including this one
+     * @param responses from the other founding members, as far as they responded
+     */
+    static Verdict evaluate(String self, int founders, Collection<Following> responses) {
+        List<Following> withLog =
+                responses.stream().filter(other -> other.lastIndex() >= 0).toList();
+        if (withLog.stream().anyMatch(other -> !other.mayStartEmpty().contains(self))) {
+            return Verdict.REPLACEMENT;
+        }
+        // This many members intersect every majority even without this node.
+        int needed = founders - founders / 2;
+        for (Following other : withLog) {
+            // A follower does not know what its leader has received.
+            if (other.leader().isEmpty()
+                    && withLog.stream()
+                                    .filter(any -> any.term() == other.term())
+                                    .count()
+                            >= needed) {
+                return Verdict.FOUNDER;
+            }
+        }
+        // A member that has just installed a snapshot has a leader but no log.
+        return withLog.isEmpty()
+                        && responses.stream().allMatch(other -> other.leader().isEmpty())
+                ? Verdict.NO_CLUSTER_SEEN
+                : Verdict.INCONCLUSIVE;
+    }
+}

@@ -1,0 +1,97 @@
+package dev.store.raft.consensus.transport;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds back Raft messages while a node with an empty data directory does not know whether it is founding a cluster or has
+ * lost its disk.
+ *
+ * <p>The closed gate admits only the first election of a cluster: vote requests of candidates with an empty log. It opens
+ * when the winner of such an election sends entries. That leader was elected while this process was running, and only by
+ * members without a log, so an earlier data directory cannot have acknowledged anything to it.
+ */
+public final class FounderGate {
+    private static final int MAX_CANDIDATES = 64;
+
+    /** The latest term in which each candidate with an empty log asked for a vote. */
+    private final Map<ByteString, Long> emptyCandidates = new HashMap<>();
+
+    private volatile boolean closed;
+    private ByteString group = ByteString.EMPTY;
+    private boolean clusterExists;
+    private boolean retired;
+
+    /** Closes the gate. Called before the Raft port opens. */
+    public synchronized void close(UUID groupId) {
+        group = RaftGroupId.valueOf(groupId).toByteString();
+        closed = true;
+    }
+
+    public boolean isClosed() {
+        return closed;
+    }
+
+    /** Opens the gate, unless it is retired: this node is a founding member. */
+    public synchronized void open() {
+        closed = retired;
+    }
+
+    /**
+     * Closes the gate for good: this node must not act under its name.
+     *
+     * @return false if the gate has opened in the meantime
+     */
+    public synchronized boolean retire() {
+        retired = closed;
+        return retired;
+    }
+
+    /** Notes that another member has a log. This node then no longer helps to elect a leader without one. */
+    public synchronized void noteClusterExists() {
+        clusterExists = true;
+    }
+
+    public synchronized boolean clusterExists() {
+        return clusterExists;
+    }
+
+    /** Why a message from another member is refused; null if it is admitted. */
+    @Nullable
+    String refusal(RaftRpcRequestProto header, Object message) {
+        return !closed || admits(header, message)
+                ? null
+                : "this node has an empty data directory and is checking whether it replaces a member";
+    }
+
+    private synchronized boolean admits(RaftRpcRequestProto header, Object message) {
+        if (retired || !closed) {
+            return !retired;
+        }
+        if (!header.getRaftGroupId().getId().equals(group)) {
+            // Another cluster that still knows this address says nothing about this one.
+            return false;
+        }
+        if (message instanceof RequestVoteRequestProto vote
+                && vote.getCandidateLastEntry().getTerm() <= 0) {
+            if (!vote.getPreVote() && emptyCandidates.size() < MAX_CANDIDATES) {
+                emptyCandidates.put(header.getRequestorId(), vote.getCandidateTerm());
+            }
+            return !clusterExists;
+        }
+        if (message instanceof AppendEntriesRequestProto append
+                && emptyCandidates.getOrDefault(header.getRequestorId(), -1L) == append.getLeaderTerm()) {
+            closed = false;
+            return true;
+        }
+        clusterExists = true;
+        return false;
+    }
+}

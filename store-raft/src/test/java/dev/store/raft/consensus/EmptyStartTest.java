@@ -1,0 +1,117 @@
+package dev.store.raft.consensus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.raft.PeerAddress;
+import dev.store.raft.consensus.folder.Folders;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node that starts with an empty data directory and the list of founding members. */
+@Timeout(120)
+class EmptyStartTest {
+    @TempDir
+    Path folder;
+
+    @Test
+    void lateFounderKeepsItsIdButBecomesAReplacementOnceItHasLostItsDisk() throws IOException {
+        try (Cluster cluster = new Cluster(folder)) {
+            List<PeerAddress> founders =
+                    Stream.of("n1", "n2", "n3").map(cluster::address).toList();
+            cluster.start(founders.get(0), founders);
+            cluster.start(founders.get(1), founders);
+            cluster.putSurely(cluster.leader(), "k", "v");
+            long term = cluster.replica("n1").term();
+            cluster.start(founders.get(2), founders);
+            awaitReady(cluster, "n3");
+            if (cluster.replica("n1").term() == term && term == 1) {
+                assertThat(id(cluster, "n3")).isEqualTo("n3");
+            }
+
+            cluster.stop("n3");
+            Folders.delete(folder.resolve("n3"));
+            cluster.start(founders.get(2), founders);
+
+            assertThat(id(cluster, "n3")).startsWith("n3~");
+            awaitReady(cluster, "n3");
+            cluster.stop("n1");
+            cluster.putSurely("n2", "k", "w");
+            assertThat(cluster.read("n3", "k")).isEqualTo("w");
+            assertThat(cluster.node("n3").parts().fatal).isEmpty();
+        }
+    }
+
+    @Test
+    void nodeThatStartsWhileTheOthersAreDownAcceptsNothingUnderItsOldId() throws IOException {
+        try (Cluster cluster = Cluster.start(folder, 3)) {
+            cluster.putSurely("n1", "k", "v");
+            List.of("n1", "n2", "n3")
+                    .forEach(name -> assertThat(cluster.read(name, "k")).isEqualTo("v"));
+            loseDiskWhileAllAreDown(cluster, "w");
+            // The second time, the cluster no longer has a member with the founding id.
+            loseDiskWhileAllAreDown(cluster, "x");
+        }
+    }
+
+    private void loseDiskWhileAllAreDown(Cluster cluster, String value) throws IOException {
+        List.of("n1", "n2", "n3").forEach(cluster::stop);
+        Folders.delete(folder.resolve("n3"));
+        cluster.start(cluster.address("n3"), cluster.all());
+
+        cluster.restart("n1");
+        cluster.restart("n2");
+        cluster.putSurely("n1", "k", value);
+        List<String> told = cluster.node("n3").parts().fatal;
+        Cluster.await("the request to restart", () -> !told.isEmpty());
+
+        assertThat(told).singleElement().asString().contains("join as a replacement");
+        assertThat(cluster.replica("n3").core().applied().index()).isEqualTo(-1);
+        cluster.stop("n3");
+        cluster.start(cluster.address("n3"), cluster.all());
+        awaitReady(cluster, "n3");
+        assertThat(id(cluster, "n3")).startsWith("n3~");
+        assertThat(cluster.read("n3", "k")).isEqualTo(value);
+    }
+
+    @Test
+    void twoNodesThatLostTheirDisksDoNotFoundANewClusterBesideTheSurvivor() throws IOException {
+        try (Cluster cluster = Cluster.start(folder, 3)) {
+            cluster.putSurely("n1", "k", "v");
+            List.of("n1", "n2", "n3").forEach(cluster::stop);
+            cluster.restart("n1");
+            for (String lost : List.of("n2", "n3")) {
+                Folders.delete(folder.resolve(lost));
+                cluster.start(cluster.address(lost), cluster.all());
+                assertThat(id(cluster, lost)).startsWith(lost + "~");
+            }
+        }
+    }
+
+    /** A replacement needs a leader, which one of two voters cannot become alone. */
+    @Test
+    void oneOfTwoVotersIsRefilledUnderItsOldId() throws IOException {
+        try (Cluster cluster = Cluster.start(folder, 2)) {
+            cluster.putSurely("n1", "k", "v");
+            List.of("n1", "n2").forEach(cluster::stop);
+            Folders.delete(folder.resolve("n2"));
+            cluster.restart("n1");
+            cluster.start(cluster.address("n2"), cluster.all());
+
+            awaitReady(cluster, "n2");
+            assertThat(cluster.read("n2", "k")).isEqualTo("v");
+        }
+    }
+
+    private static void awaitReady(Cluster cluster, String name) {
+        Cluster.await(name + " to be ready", () -> cluster.replica(name).info().ready());
+    }
+
+    private static String id(Cluster cluster, String name) {
+        return cluster.replica(name).core().raft().id();
+    }
+}

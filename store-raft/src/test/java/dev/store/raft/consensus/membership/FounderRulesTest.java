@@ -1,0 +1,47 @@
+package dev.store.raft.consensus.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.raft.Following;
+import dev.store.raft.consensus.membership.FounderRules.Verdict;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class FounderRulesTest {
+    private static final Following LEADER = new Following("n1", 1, "", 0, 1, 5, List.of("me"));
+    private static final Following FOLLOWER = new Following("n2", 1, "n1", 0, 1, 5, List.of("me"));
+    private static final Following EMPTY = new Following("n3", 0, "", 0, 0, -1);
+
+    @Test
+    void withoutAnyLogNothingIsDecided() {
+        assertThat(verdict(3)).isEqualTo(Verdict.NO_CLUSTER_SEEN);
+        assertThat(verdict(3, EMPTY, EMPTY)).isEqualTo(Verdict.NO_CLUSTER_SEEN);
+    }
+
+    @Test
+    void lateFounderNeedsTheFirstLeaderAndEnoughMembersInItsTerm() {
+        assertThat(verdict(3, LEADER, FOLLOWER)).isEqualTo(Verdict.FOUNDER);
+        assertThat(verdict(5, LEADER, FOLLOWER, FOLLOWER)).isEqualTo(Verdict.FOUNDER);
+        assertThat(verdict(3, LEADER)).isEqualTo(Verdict.INCONCLUSIVE);
+        assertThat(verdict(3, LEADER, EMPTY)).isEqualTo(Verdict.INCONCLUSIVE);
+        assertThat(verdict(5, LEADER, FOLLOWER)).isEqualTo(Verdict.INCONCLUSIVE);
+    }
+
+    @Test
+    void followersCannotSpeakForALeaderThatIsDown() {
+        assertThat(verdict(3, FOLLOWER)).isEqualTo(Verdict.INCONCLUSIVE);
+        assertThat(verdict(5, FOLLOWER, FOLLOWER, FOLLOWER)).isEqualTo(Verdict.INCONCLUSIVE);
+    }
+
+    @Test
+    void oneObjectionMakesAReplacement() {
+        Following objects = FOLLOWER.withMayStartEmpty(List.of());
+        assertThat(verdict(3, objects)).isEqualTo(Verdict.REPLACEMENT);
+        assertThat(verdict(3, objects, EMPTY)).isEqualTo(Verdict.REPLACEMENT);
+        assertThat(verdict(5, LEADER, FOLLOWER, FOLLOWER, objects)).isEqualTo(Verdict.REPLACEMENT);
+    }
+
+    private static Verdict verdict(int founders, Following... responses) {
+        return FounderRules.evaluate("me", founders, List.of(responses));
+    }
+}
