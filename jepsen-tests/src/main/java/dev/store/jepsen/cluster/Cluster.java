@@ -211,6 +211,11 @@ public final class Cluster implements AutoCloseable {
         for (Node node : live()) {
             awaitRevision(node, revision, limit);
         }
+        // A founding member that starts late may join as a replacement, and votes only when that is complete.
+        Await.until(
+                limit,
+                "the end of all replacements",
+                () -> leader.client().status().getMembersBeingReplacedCount() == 0);
     }
 
     /** Waits until a node knows a leader and has reached a revision. */

@@ -25,11 +25,13 @@ class EmptyStartTest {
                     Stream.of("n1", "n2", "n3").map(cluster::address).toList();
             cluster.start(founders.get(0), founders);
             cluster.start(founders.get(1), founders);
-            cluster.putSurely(cluster.leader(), "k", "v");
-            long term = cluster.replica("n1").term();
+            String leader = cluster.transferLeadership(cluster.leader(), "");
+            long term = cluster.replica(leader).term();
+            cluster.putSurely(leader, "k", "v");
             cluster.start(founders.get(2), founders);
             awaitReady(cluster, "n3");
-            if (cluster.replica("n1").term() == term && term == 1) {
+            // On a busy machine another election may have followed the write.
+            if (cluster.replica(leader).term() == term) {
                 assertThat(id(cluster, "n3")).isEqualTo("n3");
             }
 

@@ -18,12 +18,14 @@ import org.apache.ratis.server.protocol.TermIndex;
  * can still matter, which is the case in two situations:
  *
  * <ul>
- *   <li>The cluster still has its first leader, and that leader has never received an acknowledgement from this member.
- *       Enough other members must confirm the term that no majority can have elected a later leader.
+ *   <li>No earlier leader has written anything, and the current leader has never received an acknowledgement from this
+ *       member. Enough other members must confirm the term that no majority can have elected a later leader.
  *   <li>The cluster has two voters. The other voter then has every committed entry.
  * </ul>
  */
 public final class FounderRules {
+    private static final int MAX_IDLE_TERMS = 64;
+
     private FounderRules() {}
 
     /** What the responses of the other members say about a node with an empty data directory. */
@@ -42,10 +44,7 @@ public final class FounderRules {
     public static List<String> mayStartEmpty(RaftServer.Division division, Appenders appenders) {
         RaftConfiguration configuration = division.getRaftConf();
         RaftPeerId leader = division.getInfo().getLeaderId();
-        TermIndex first = division.getRaftLog().getTermIndex(0);
-        boolean firstLeader = leader != null
-                && first != null
-                && first.getTerm() == division.getInfo().getCurrentTerm();
+        boolean firstWriter = leader != null && noWritesBeforeCurrentTerm(division);
         boolean twoVoters = configuration.getCurrentPeers().size() == 2
                 && configuration.getPreviousPeers().isEmpty()
                 && configuration.getPeer(division.getId()) != null;
@@ -54,9 +53,29 @@ public final class FounderRules {
                 .map(RaftPeer::getId)
                 .filter(id -> !id.equals(division.getId()) && RaftIds.isName(id.toString()))
                 .filter(id ->
-                        twoVoters || (firstLeader && (leads ? appenders.neverAcknowledged(id) : !id.equals(leader))))
+                        twoVoters || (firstWriter && (leads ? appenders.neverAcknowledged(id) : !id.equals(leader))))
                 .map(RaftPeerId::toString)
                 .toList();
+    }
+
+    /** Each leader starts its term with one entry that changes nothing, so a write shows as a second entry of a term. */
+    private static boolean noWritesBeforeCurrentTerm(RaftServer.Division division) {
+        long previousTerm = 0;
+        for (int index = 0; index < MAX_IDLE_TERMS; index++) {
+            TermIndex entry = division.getRaftLog().getTermIndex(index);
+            if (entry == null) {
+                // Either the log was purged, or a follower has not received the leader's first entry yet.
+                return index > 0;
+            }
+            if (entry.getTerm() == division.getInfo().getCurrentTerm()) {
+                return true;
+            }
+            if (entry.getTerm() == previousTerm) {
+                return false;
+            }
+            previousTerm = entry.getTerm();
+        }
+        return false;
     }
 
     /**

@@ -15,12 +15,14 @@ import org.jspecify.annotations.Nullable;
 /** The newest appender for each follower. */
 public final class Appenders {
     private final Map<RaftPeerId, LogAppender> byFollower = new ConcurrentHashMap<>();
-    private final Set<RaftPeerId> restarted = ConcurrentHashMap.newKeySet();
+    private final Set<RaftPeerId> acknowledgedEarlier = ConcurrentHashMap.newKeySet();
 
     /** An appender was made; it replaces an earlier one for the same follower. */
     void started(LogAppender appender) {
-        if (byFollower.containsKey(appender.getFollowerId())) {
-            restarted.add(appender.getFollowerId());
+        LogAppender earlier = byFollower.get(appender.getFollowerId());
+        // A restarted appender forgets the follower's match index.
+        if (earlier != null && earlier.getFollower().getMatchIndex() >= 0) {
+            acknowledgedEarlier.add(appender.getFollowerId());
         }
         byFollower.put(appender.getFollowerId(), appender);
     }
@@ -28,7 +30,9 @@ public final class Appenders {
     /** Whether it is certain that a follower has never acknowledged an entry to this process. */
     public boolean neverAcknowledged(RaftPeerId follower) {
         LogAppender appender = byFollower.get(follower);
-        return appender != null && appender.getFollower().getMatchIndex() < 0 && !restarted.contains(follower);
+        return appender != null
+                && appender.getFollower().getMatchIndex() < 0
+                && !acknowledgedEarlier.contains(follower);
     }
 
     /** The appender for a follower, if this member leads or once led; it may have stopped. */
