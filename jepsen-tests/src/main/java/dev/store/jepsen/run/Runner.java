@@ -1,5 +1,6 @@
 package dev.store.jepsen.run;
 
+import dev.store.jepsen.check.MajoritySyncChecker;
 import dev.store.jepsen.check.Verdict;
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.Distribution;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -131,6 +133,13 @@ public final class Runner {
         Figures figures = Figures.of(history);
         if (played == Outcome.Status.VALID) {
             status = weigh(cell, verdicts, figures, reasons);
+        } else if (cell.faults() != FaultGroup.RESTORE) {
+            // This check needs no final reads, and names the cause when a lost write has broken the cluster.
+            Optional<Verdict> early = MajoritySyncChecker.check(history.calls()).filter(verdict -> !verdict.valid());
+            if (early.isPresent()) {
+                reasons.add(0, early.get().toString());
+                status = Outcome.Status.VIOLATION;
+            }
         }
         laps.end("check");
         return new Outcome(
