@@ -196,6 +196,7 @@ public final class Link implements AutoCloseable {
                 long due = System.nanoTime() + lateness() + connection.carry(from, count);
                 queue.put(new Chunk(ByteBuffer.wrap(Arrays.copyOf(buffer, count)), due));
             }
+            connections.remove(connection);
             queue.put(new Chunk(ByteBuffer.allocate(0), System.nanoTime() + lateness()));
         } catch (IOException e) {
             forget(from, to);
