@@ -63,6 +63,180 @@ tests:
             exp_annotations:
               summary: "one more failure stops all writes"
               description: "Only a majority of the voters is ready. Bring back the others, or replace them: `store member --help`."
+  - name: every member is down
+    interval: 1m
+    input_series:
+      - series: 'up{job="store",instance="n1"}'
+        values: '1x5 0x60'
+      - series: 'up{job="store",instance="n2"}'
+        values: '1x5 0x60'
+      - series: 'up{job="store",instance="n3"}'
+        values: '1x5 0x60'
+      - series: 'store_raft_has_leader{job="store",instance="n1"}'
+        values: '1x5 stale'
+      - series: 'store_raft_has_leader{job="store",instance="n2"}'
+        values: '1x5 stale'
+      - series: 'store_raft_has_leader{job="store",instance="n3"}'
+        values: '1x5 stale'
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing", alertname=~"StoreNoLeader|StoreNoFailureTolerance|StoreQuorumAtRisk"}
+        eval_time: 5m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing", alertname=~"StoreNoLeader|StoreNoFailureTolerance|StoreQuorumAtRisk"}
+        eval_time: 8m
+        exp_samples:
+          - labels: 'ALERTS{alertname="StoreNoLeader",alertstate="firing",job="store",severity="critical"}'
+            value: 1
+      - expr: ALERTS{alertstate="firing", alertname=~"StoreNoLeader|StoreNoFailureTolerance|StoreQuorumAtRisk"}
+        eval_time: 25m
+        exp_samples:
+          - labels: 'ALERTS{alertname="StoreNoLeader",alertstate="firing",job="store",severity="critical"}'
+            value: 1
+  - name: service discovery has dropped every member
+    interval: 1m
+    input_series:
+      - series: 'up{job="store",instance="n1"}'
+        values: '1x5 stale'
+      - series: 'up{job="store",instance="n2"}'
+        values: '1x5 stale'
+      - series: 'up{job="store",instance="n3"}'
+        values: '1x5 stale'
+      - series: 'store_raft_has_leader{job="store",instance="n1"}'
+        values: '1x5 stale'
+      - series: 'store_raft_has_leader{job="store",instance="n2"}'
+        values: '1x5 stale'
+      - series: 'store_raft_has_leader{job="store",instance="n3"}'
+        values: '1x5 stale'
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing", alertname=~"StoreNoLeader|StoreNoFailureTolerance|StoreQuorumAtRisk"}
+        eval_time: 5m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing", alertname=~"StoreNoLeader|StoreNoFailureTolerance|StoreQuorumAtRisk"}
+        eval_time: 25m
+        exp_samples:
+          - labels: 'ALERTS{alertname="StoreNoLeader",alertstate="firing",job="store",severity="critical"}'
+            value: 1
+  - name: one of three voters goes down
+    interval: 1m
+    input_series:
+      - series: 'up{job="store",instance="n1"}'
+        values: '1x60'
+      - series: 'up{job="store",instance="n2"}'
+        values: '1x60'
+      - series: 'up{job="store",instance="n3"}'
+        values: '1x5 0x60'
+      - series: 'store_ready{job="store",instance="n1"}'
+        values: '1x60'
+      - series: 'store_ready{job="store",instance="n2"}'
+        values: '1x60'
+      - series: 'store_ready{job="store",instance="n3"}'
+        values: '1x5 stale'
+      - series: 'store_raft_voters{job="store",instance="n1"}'
+        values: '3x60'
+      - series: 'store_raft_voters{job="store",instance="n2"}'
+        values: '3x60'
+      - series: 'store_raft_voters{job="store",instance="n3"}'
+        values: '3x5 stale'
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing", alertname=~"StoreNoLeader|StoreNoFailureTolerance|StoreQuorumAtRisk"}
+        eval_time: 5m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing", alertname=~"StoreNoLeader|StoreNoFailureTolerance|StoreQuorumAtRisk"}
+        eval_time: 9m
+        exp_samples:
+          - labels: 'ALERTS{alertname="StoreNoFailureTolerance",alertstate="firing",job="store",severity="warning"}'
+            value: 1
+      - expr: ALERTS{alertstate="firing", alertname=~"StoreNoLeader|StoreNoFailureTolerance|StoreQuorumAtRisk"}
+        eval_time: 15m
+        exp_samples:
+          - labels: 'ALERTS{alertname="StoreNoFailureTolerance",alertstate="firing",job="store",severity="warning"}'
+            value: 1
+          - labels: 'ALERTS{alertname="StoreQuorumAtRisk",alertstate="firing",job="store",severity="critical"}'
+            value: 1
+  - name: two voters and a learner
+    interval: 1m
+    input_series:
+      - series: 'up{job="store",instance="n1"}'
+        values: '1x60'
+      - series: 'up{job="store",instance="n2"}'
+        values: '1x60'
+      - series: 'up{job="store",instance="n3"}'
+        values: '1x60'
+      - series: 'store_ready{job="store",instance="n1"}'
+        values: '1x60'
+      - series: 'store_ready{job="store",instance="n2"}'
+        values: '1x60'
+      - series: 'store_ready{job="store",instance="n3"}'
+        values: '1x60'
+      - series: 'store_raft_voters{job="store",instance="n1"}'
+        values: '2x60'
+      - series: 'store_raft_voters{job="store",instance="n2"}'
+        values: '2x60'
+      - series: 'store_raft_voters{job="store",instance="n3"}'
+        values: '2x60'
+      - series: 'store_raft_role{job="store",instance="n3",role="learner"}'
+        values: '1x60'
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing", alertname=~"StoreNoLeader|StoreNoFailureTolerance|StoreQuorumAtRisk"}
+        eval_time: 10m
+        exp_samples:
+          - labels: 'ALERTS{alertname="StoreNoFailureTolerance",alertstate="firing",job="store",severity="warning"}'
+            value: 1
+          - labels: 'ALERTS{alertname="StoreQuorumAtRisk",alertstate="firing",job="store",severity="critical"}'
+            value: 1
+  - name: four of five voters are ready
+    interval: 1m
+    input_series:
+      - series: 'up{job="store",instance="n1"}'
+        values: '1x60'
+      - series: 'up{job="store",instance="n2"}'
+        values: '1x60'
+      - series: 'up{job="store",instance="n3"}'
+        values: '1x60'
+      - series: 'up{job="store",instance="n4"}'
+        values: '1x60'
+      - series: 'store_ready{job="store",instance="n1"}'
+        values: '1x60'
+      - series: 'store_ready{job="store",instance="n2"}'
+        values: '1x60'
+      - series: 'store_ready{job="store",instance="n3"}'
+        values: '1x60'
+      - series: 'store_ready{job="store",instance="n4"}'
+        values: '1x60'
+      - series: 'store_raft_voters{job="store",instance="n1"}'
+        values: '5x60'
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing", alertname=~"StoreNoLeader|StoreNoFailureTolerance|StoreQuorumAtRisk"}
+        eval_time: 10m
+        exp_samples: []
+  - name: a cluster shrinks to one voter
+    interval: 1m
+    input_series:
+      - series: 'up{job="store",instance="n1"}'
+        values: '1x60'
+      - series: 'store_ready{job="store",instance="n1"}'
+        values: '1x60'
+      - series: 'store_raft_voters{job="store",instance="n1"}'
+        values: '2x1 1x60'
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing", alertname=~"StoreNoLeader|StoreNoFailureTolerance|StoreQuorumAtRisk"}
+        eval_time: 20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="StoreNoFailureTolerance",alertstate="firing",job="store",severity="warning"}'
+            value: 1
+  - name: a cluster of one member
+    interval: 1m
+    input_series:
+      - series: 'up{job="store",instance="n1"}'
+        values: '1x60'
+      - series: 'store_ready{job="store",instance="n1"}'
+        values: '1x60'
+      - series: 'store_raft_voters{job="store",instance="n1"}'
+        values: '1x60'
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing", alertname=~"StoreNoLeader|StoreNoFailureTolerance|StoreQuorumAtRisk"}
+        eval_time: 10m
+        exp_samples: []
   - name: StoreMemberBehind
     interval: 1m
     input_series:

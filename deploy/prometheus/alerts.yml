@@ -11,18 +11,34 @@ groups:
           summary: "{{ $labels.instance }} does not answer"
           description: "Prometheus cannot reach this member. See whether the process runs, and its log."
       - alert: StoreNoLeader
-        expr: max by (job) (store_raft_has_leader) == 0
+        # Members that are down export nothing, and service discovery may drop their targets altogether.
+        expr: |
+          max by (job) (store_raft_has_leader) == 0
+          or max by (job) (up{job="store"}) == 0
+          or (absent(up{job="store"}) unless on () store_raft_has_leader)
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: "no member knows a leader"
           description: "Nothing can be written. `store status` says who is missing."
+      # A cluster that has always had one voter has no redundancy to lose.
+      - alert: StoreNoFailureTolerance
+        expr: |
+          count by (job) (store_ready == 1 unless on (job, instance) store_raft_role{role="learner"} == 1)
+            == floor(max by (job) (store_raft_voters) / 2) + 1
+          and max by (job) (max_over_time(store_raft_voters[1d])) >= 2
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the cluster cannot tolerate another failure"
+          description: "Writes need every voter that is ready now. Restart or replace the missing members, or add a voter."
       - alert: StoreQuorumAtRisk
         expr: |
           count by (job) (store_ready == 1 unless on (job, instance) store_raft_role{role="learner"} == 1)
             <= floor(max by (job) (store_raft_voters) / 2) + 1
-          and max by (job) (store_raft_voters) >= 3
+          and max by (job) (store_raft_voters) >= 2
         for: 5m
         labels:
           severity: critical

@@ -1,5 +1,9 @@
 package dev.store.jepsen.processes;
 
+import java.util.ArrayList;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonElement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -58,6 +62,41 @@ class PrometheusIT {
 
             assertThat(checked.exitCode()).as(checked.output()).isZero();
             assertThat(tested.exitCode()).as(tested.output()).isZero();
+        }
+    }
+
+    @Test
+    void everyQueryOfTheDashboardIsValidPromQl() throws IOException {
+        List<String> queries = new ArrayList<>();
+        collectQueries(JsonParser.parseString(Files.readString(RULES.resolveSibling("grafana/store.json"))), queries);
+        StringBuilder rules = new StringBuilder("groups:\n- name: dashboard\n  rules:\n");
+        for (int i = 0; i < queries.size(); i++) {
+            String query = queries.get(i).replace("$__rate_interval", "1m");
+            rules.append("  - {record: query").append(i).append(", expr: ");
+            rules.append(new JsonPrimitive(query)).append("}\n");
+        }
+        Files.writeString(folder.resolve("dashboard.yml"), rules);
+
+        try (ForeignCommand promtool = find("promtool", folder)) {
+            Result checked = promtool.run("check", "rules", "dashboard.yml");
+
+            assertThat(queries).hasSizeGreaterThan(20);
+            assertThat(checked.exitCode()).as(checked.output()).isZero();
+            assertThat(checked.output()).contains(queries.size() + " rules found");
+        }
+    }
+
+    private static void collectQueries(JsonElement element, List<String> queries) {
+        if (element.isJsonArray()) {
+            element.getAsJsonArray().forEach(item -> collectQueries(item, queries));
+        } else if (element.isJsonObject()) {
+            for (Map.Entry<String, JsonElement> field : element.getAsJsonObject().entrySet()) {
+                if (field.getKey().equals("expr")) {
+                    queries.add(field.getValue().getAsString());
+                } else {
+                    collectQueries(field.getValue(), queries);
+                }
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.store.jepsen.processes;
 
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.jepsen.cluster.Distribution;
@@ -52,7 +53,7 @@ class SecureClusterIT {
     }
 
     @Test
-    void theAdministratorIsKnownAtOnceAndOthersAreToldWhatIsMissing() {
+    void theAdministratorIsKnownAtOnceAndOthersAreToldWhatIsMissing() throws IOException {
         ends(0, "bin/store put greeting hello --timeout 1m");
         assertThat(ends(7, "bin/store put greeting hi --token ''")).contains("role with write of keys \"greeting\"");
         ends(0, "echo 'correct horse' | bin/store user add bob --role reader --password-stdin");
@@ -72,6 +73,8 @@ class SecureClusterIT {
                 .contains("\"bob\" may not do this");
         assertThat(ends(0, "bin/store access check bob read greeting")).contains("by role reader");
         assertThat(ends(0, "timeout 60 bin/store elect job me -- echo elected")).contains("elected");
+
+        SecuredScrape.check(store, folder, port);
     }
 
     @Test

@@ -1,0 +1,70 @@
+package dev.store.jepsen.processes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.jepsen.cluster.Await;
+import dev.store.jepsen.cluster.Distribution;
+import dev.store.jepsen.cluster.StoreCommand;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** Follows docs/monitoring.md to let a real Prometheus, with the shipped configuration, scrape a secured cluster. */
+final class SecuredScrape {
+    private static final Path HOME = Distribution.find().home();
+    private static final String BLOCK_START = "```\nstore role add prometheus";
+
+    private SecuredScrape() {}
+
+    /**
+     * Checks that all three members are scraped and that a service is discovered. Does nothing without Prometheus.
+     *
+     * @param store a command line that administers the cluster
+     * @param folder the directory in which it runs, with the cluster in {@code cluster}
+     */
+    static void check(StoreCommand store, Path folder, int basePort) throws IOException {
+        List<String> program =
+                ForeignCommand.find("prometheus").limit(1).map(Path::toString).toList();
+        if (program.isEmpty()) {
+            return;
+        }
+        StoreCommand.Result granted = store.shell("set -e; store() { bin/store \"$@\"; }\n" + documentedCommands()
+                + "store service register scraped 127.0.0.1:" + basePort);
+        assertThat(granted.exitCode()).as(granted.output()).isZero();
+        configure(folder, basePort);
+
+        String address = "127.0.0.1:" + StoreCommand.freeBasePort();
+        try (ForeignCommand prometheus = new ForeignCommand(program, folder, Map.of())) {
+            prometheus
+                    .start("--config.file=prometheus.yml", "--storage.tsdb.path=tsdb", "--web.listen-address=" + address)
+                    .awaitPrinted("Server is ready to receive web requests");
+            for (String query : List.of("count(store_ready) == 3", "up{service=\"scraped\"}")) {
+                Await.until(Await.PATIENCE, "a result for " + query, () -> store.shell(
+                                "promtool query instant http://" + address + " '" + query + "'")
+                        .output()
+                        .contains("=>"));
+            }
+        }
+    }
+
+    private static String documentedCommands() throws IOException {
+        String page = Files.readString(HOME.resolve("docs/monitoring.md"));
+        assertThat(page).contains(BLOCK_START);
+        int from = page.indexOf(BLOCK_START) + "```\n".length();
+        return page.substring(from, page.indexOf("```", from));
+    }
+
+    private static void configure(Path folder, int basePort) throws IOException {
+        Path shipped = HOME.resolve("deploy/prometheus");
+        String configuration =
+                Files.readString(shipped.resolve("prometheus-secure.yml")).replace("15s", "1s");
+        for (int offset : new int[] {0, 10, 20}) {
+            configuration = configuration.replaceAll(":" + (7400 + offset) + "\\b", ":" + (basePort + offset));
+        }
+        Files.writeString(folder.resolve("prometheus.yml"), configuration);
+        Files.copy(shipped.resolve("alerts.yml"), folder.resolve("alerts.yml"));
+        Files.copy(folder.resolve("cluster/certificates/ca.pem"), folder.resolve("ca.pem"));
+    }
+}
