@@ -1,12 +1,11 @@
 package dev.store.jepsen.processes;
 
-import java.util.ArrayList;
-import com.google.gson.JsonPrimitive;
-import com.google.gson.JsonParser;
-import com.google.gson.JsonElement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.gson.JsonElement;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.Distribution;
@@ -21,6 +20,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -90,7 +90,8 @@ class PrometheusIT {
         if (element.isJsonArray()) {
             element.getAsJsonArray().forEach(item -> collectQueries(item, queries));
         } else if (element.isJsonObject()) {
-            for (Map.Entry<String, JsonElement> field : element.getAsJsonObject().entrySet()) {
+            for (Map.Entry<String, JsonElement> field :
+                    element.getAsJsonObject().entrySet()) {
                 if (field.getKey().equals("expr")) {
                     queries.add(field.getValue().getAsString());
                 } else {

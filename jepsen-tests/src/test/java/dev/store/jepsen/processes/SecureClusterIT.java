@@ -1,10 +1,10 @@
 package dev.store.jepsen.processes;
 
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.jepsen.cluster.Distribution;
 import dev.store.jepsen.cluster.StoreCommand;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;

@@ -38,7 +38,10 @@ final class SecuredScrape {
         String address = "127.0.0.1:" + StoreCommand.freeBasePort();
         try (ForeignCommand prometheus = new ForeignCommand(program, folder, Map.of())) {
             prometheus
-                    .start("--config.file=prometheus.yml", "--storage.tsdb.path=tsdb", "--web.listen-address=" + address)
+                    .start(
+                            "--config.file=prometheus.yml",
+                            "--storage.tsdb.path=tsdb",
+                            "--web.listen-address=" + address)
                     .awaitPrinted("Server is ready to receive web requests");
             for (String query : List.of("count(store_ready) == 3", "up{service=\"scraped\"}")) {
                 Await.until(Await.PATIENCE, "a result for " + query, () -> store.shell(

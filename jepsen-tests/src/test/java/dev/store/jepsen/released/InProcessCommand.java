@@ -1,5 +1,7 @@
 package dev.store.jepsen.released;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.store.jepsen.cluster.Distribution;
 import dev.store.jepsen.cluster.StoreCommand;
 import java.io.ByteArrayInputStream;
@@ -32,6 +34,13 @@ record InProcessCommand(Path inputs, Map<String, String> environment) {
 
     /** A word of a shell: in single quotes, in double quotes or bare. */
     private static final Pattern WORD = Pattern.compile("'[^']*'|\"[^\"]*\"|\\S+");
+
+    /** Runs a line that must exit with 0, and returns its output. */
+    String succeed(String line) {
+        StoreCommand.Result result = run(line);
+        assertThat(result.exitCode()).as("%s: %s", line, result.output()).isZero();
+        return result.output();
+    }
 
     /** Runs a line without {@code store}. It may have quoted words, and {@code < FILE} for standard input. */
     StoreCommand.Result run(String line) {

@@ -28,7 +28,7 @@ class ReleaseRecorder {
     Path folder;
 
     @Test
-    void recordsWhatThisBuildStoresAndAnswers() throws IOException {
+    void recordsWhatThisBuildStoresAndAnswers() throws Exception {
         Release release = new Release(Release.shared(System.getProperty("release")));
         Files.createDirectories(release.folder());
         try (Cluster cluster = Cluster.start(1, Map.of("snapshot.log-bytes", "1MiB", "history.keep-time", "1d"))) {
@@ -36,6 +36,7 @@ class ReleaseRecorder {
             StoreCommand store = Release.command(folder, node);
             record(release, store, "writes.txt");
             leaveALockBehind(store);
+            OwnedLeases.record(release, Release.inProcess(folder, node), node);
             record(release, store, "reads.txt");
             record(release, store, "status.txt");
             run(store, "snapshot", "save", release.backup().toAbsolutePath().toString());

@@ -37,7 +37,7 @@ class ReleasedIT {
 
     @ParameterizedTest
     @MethodSource(ALL)
-    void aDataFolderOpensWholeAndItsCommandsAnswerAsTheyDid(Release release) throws IOException {
+    void aDataFolderOpensWholeAndItsCommandsAnswerAsTheyDid(Release release) throws Exception {
         try (Cluster cluster = Cluster.create(1, Map.of())) {
             Node node = cluster.nodes().get(0);
             unzip(release.data(), node.data());
@@ -47,12 +47,13 @@ class ReleasedIT {
 
             requireAnswers(release, node, "reads.txt", Additions::missingContent);
             requireAnswers(release, node, "status.txt", Additions::missingShape);
-            succeed(store, "config import '" + release.export().toAbsolutePath() + "' -n imported");
-            assertThat(succeed(store, "config get pay/limits.yaml -n imported")).contains("max: 1");
+            store.succeed("config import '" + release.export().toAbsolutePath() + "' -n imported");
+            assertThat(store.succeed("config get pay/limits.yaml -n imported")).contains("max: 1");
             if (Files.exists(release.contexts())) {
                 requireCredentials(release, store);
-                succeed(store, "lease keep-alive 4711 --once");
-                succeed(store, "lease revoke 4711");
+                OwnedLeases.check(release, store, node);
+                store.succeed("lease keep-alive 4711 --once");
+                store.succeed("lease revoke 4711");
             }
         }
     }
@@ -62,24 +63,18 @@ class ReleasedIT {
         Path contexts = folder.resolve(Release.CONTEXTS);
         Files.createDirectories(contexts.getParent());
         Files.copy(release.contexts(), contexts);
-        assertThat(succeed(store, "whoami --context ci")).startsWith("token:ci");
-        succeed(store, "login root --password-stdin < password.txt");
-        succeed(store, "context use default");
-        succeed(store, "access mode enforce");
+        assertThat(store.succeed("whoami --context ci")).startsWith("token:ci");
+        store.succeed("login root --password-stdin < password.txt");
+        store.succeed("context use default");
+        store.succeed("access mode enforce");
 
-        succeed(store, "put shop/cart 1 --context ci");
+        store.succeed("put shop/cart 1 --context ci");
         assertThat(store.run("get greeting --context ci").exitCode()).isEqualTo(DENIED);
-    }
-
-    private static String succeed(InProcessCommand store, String line) {
-        StoreCommand.Result result = store.run(line);
-        assertThat(result.exitCode()).as("%s: %s", line, result.output()).isZero();
-        return result.output();
     }
 
     @ParameterizedTest
     @MethodSource(ALL)
-    void aSnapshotBecomesANewClusterWithAllOfIt(Release release) throws IOException {
+    void aSnapshotBecomesANewClusterWithAllOfIt(Release release) throws Exception {
         try (Cluster restored = Cluster.create(0, Map.of("cluster.name", "restored"))) {
             Node node = restored.newJoiner("r1");
             node.set("cluster.join", "false");
@@ -106,6 +101,7 @@ class ReleasedIT {
             }
             if (Files.exists(release.contexts())) {
                 requireCredentials(release, store);
+                OwnedLeases.check(release, store, node);
             }
         }
     }
