@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.linecorp.armeria.common.HttpResponse;
 import dev.store.server.edge.CertificateName;
+import dev.store.server.edge.ForeignServices;
 import dev.store.server.edge.Gate;
 import dev.store.server.edge.GrpcPort;
 import dev.store.server.settings.ClientSettings;
@@ -74,7 +75,9 @@ class EncryptedHttpPortTest {
                 HttpServer server = new HttpPort(
                                 new GrpcPort(settings, loops.group(), 1 << 20, Gate.open())
                                         .check(names)
-                                        .add(new HealthStatusManager().getHealthService()),
+                                        .add(ForeignServices.open(new HealthStatusManager()
+                                                .getHealthService()
+                                                .bindService())),
                                 () -> true,
                                 tls)
                         .add((routes, store) -> routes.add("/ping", (context, request) -> {
