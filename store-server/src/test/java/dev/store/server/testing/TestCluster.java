@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Real servers in this process, on real sockets and disks: the only difference to a cluster is the shared JVM. */
 public final class TestCluster implements AutoCloseable {
+    /** A value of {@code dns.listen} that gives each node a free port. */
+    public static final String OWN_PORT = "own port";
+
     private static final int MAX_ANSWER_BYTES = 64 << 20;
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final AtomicInteger NEXT_PORT = new AtomicInteger(10_000 * Integer.getInteger("test.fork", 1)
@@ -232,6 +235,10 @@ public final class TestCluster implements AutoCloseable {
         flags.put("node.shutdown-timeout", "2s");
         flags.putAll(settings);
         flags.putAll(membership);
+        if (OWN_PORT.equals(flags.get("dns.listen"))) {
+            node.dnsPort = node.dnsPort == 0 ? freePort() : node.dnsPort;
+            flags.put("dns.listen", "127.0.0.1:" + node.dnsPort);
+        }
         flags.put("node.name", node.name);
         flags.put("node.data", folder.resolve(node.name).toString());
         flags.put("client.listen", node.clientEndpoint());
@@ -272,6 +279,7 @@ public final class TestCluster implements AutoCloseable {
         private final int raftPort;
         private final int clientPort;
         private int raftListenPort;
+        private int dnsPort;
         private volatile @Nullable StoreServer server;
         private volatile @Nullable String fatal;
         private @Nullable ManagedChannel channel;
@@ -289,6 +297,11 @@ public final class TestCluster implements AutoCloseable {
 
         public String clientEndpoint() {
             return "127.0.0.1:" + clientPort;
+        }
+
+        /** The DNS port, if {@code dns.listen} is {@link #OWN_PORT}. */
+        public int dnsPort() {
+            return dnsPort;
         }
 
         public String raftEndpoint() {
