@@ -129,8 +129,14 @@
     <subpackage name="consul">
       <!-- A guest: it makes the calls that clients make, and sees nothing of who answers them. -->
       <allow pkg="dev\.store\.server\.(consul|edge|http|face|testing)" regex="true"/>
+      <allow class="dev.store.raft.access.ConsulKeys"/>
       <disallow pkg="dev.store.server"/>
       <disallow pkg="dev.store.raft"/>
+      <!-- The exception: these look up what a caller with narrow permissions cannot read through a call. -->
+      <file name="(Backend|Permissions|ConsulFace)" regex="true">
+        <allow pkg="dev.store.server.records"/>
+        <allow pkg="dev.store.raft"/>
+      </file>
     </subpackage>
     <subpackage name="spring">
       <!-- A guest, as Consul's interface. -->

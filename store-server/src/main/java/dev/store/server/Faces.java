@@ -40,7 +40,7 @@ final class Faces {
                 new AuditFace(),
                 new TenantFace(),
                 new EtcdFace(),
-                new ConsulFace(),
+                new ConsulFace(services.known()),
                 new SpringFace(),
                 new EurekaFace(services.known()),
                 new DnsFace(services.known()),

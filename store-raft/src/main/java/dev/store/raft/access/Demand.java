@@ -57,7 +57,7 @@ public record Demand(List<AccessAction> anyOf, AccessKind kind, String namespace
         return action + " of " + what + " " + described(names) + " in namespace \"" + namespace + "\"";
     }
 
-    private static String word(String constant) {
+    static String word(String constant) {
         return constant.substring(constant.indexOf('_', "ACCESS_".length()) + 1).toLowerCase(Locale.ROOT);
     }
 

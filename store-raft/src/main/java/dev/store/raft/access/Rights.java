@@ -126,6 +126,15 @@ public final class Rights {
         return all || grants.stream().anyMatch(grant -> grant.isAbout(action, kind, namespace));
     }
 
+    /** Fails unless some action is allowed on some name of a kind in a namespace. */
+    public void demandSome(AccessKind kind, String namespace) {
+        markChecked();
+        Demand any = Demand.any(kind, namespace, NameSpan.ALL);
+        if (any.anyOf().stream().noneMatch(action -> allowsSome(action, kind, namespace))) {
+            throw denied("a permission on some " + Demand.word(kind.name()) + " in namespace \"" + namespace + "\"");
+        }
+    }
+
     /** Fails unless anything is allowed at all. */
     public void demandAny() {
         markChecked();

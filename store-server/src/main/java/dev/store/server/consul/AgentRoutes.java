@@ -2,6 +2,7 @@ package dev.store.server.consul;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.DeregisterRequest;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.HealthStatus;
@@ -32,10 +33,9 @@ final class AgentRoutes {
                 .put("agent/service/maintenance/", this::maintenance)
                 .get("agent/services", ask -> own(ask, AgentRoutes::services))
                 .get("agent/checks", ask -> own(ask, AgentRoutes::checks))
-                .get("agent/service/", ask -> places.service(ask, ask.name("service ID"), ref -> state(ask, ref))
+                .get("agent/service/", ask -> places.read(ask, ask.name("service ID"), ref -> state(ask, ref))
                         .thenApply(state -> Answer.json(new Shown(state).service())))
-                .get("agent/health/service/id/", ask -> places.service(
-                                ask, ask.name("service ID"), ref -> state(ask, ref))
+                .get("agent/health/service/id/", ask -> places.read(ask, ask.name("service ID"), ref -> state(ask, ref))
                         .thenApply(state -> health(ask, List.of(state))))
                 .get("agent/health/service/name/", this::healthOfName)
                 .put("agent/check/register", this::registerCheck)
@@ -157,10 +157,14 @@ final class AgentRoutes {
     }
 
     private static CompletableFuture<InstanceState> state(Ask ask, InstanceRef ref) {
-        return ServiceReads.one(ask, ref.getService()).thenApply(found -> found.instances().stream()
+        return ServiceReads.one(ask, ref.getService()).thenApply(found -> among(found.instances(), ref));
+    }
+
+    private static InstanceState among(List<InstanceState> instances, InstanceRef ref) {
+        return instances.stream()
                 .filter(state -> Places.ref(state.getInstance()).equals(ref))
                 .findFirst()
-                .orElseThrow(() -> Places.gone(ref)));
+                .orElseThrow(() -> Places.gone(ref));
     }
 
     /** Registers a check of a service that is there; nodes have none of their own. */
@@ -215,13 +219,24 @@ final class AgentRoutes {
     }
 
     private CompletableFuture<Answer> change(Ask ask, InstanceRef ref, UnaryOperator<Instance> change) {
-        return state(ask, ref).thenCompose(state -> register(ask, change.apply(state.getInstance())));
+        // The instance is not returned, so the permission to write it is enough. Registering checks that permission.
+        return ask.backend()
+                .instances(ask, ref.getService())
+                .thenCompose(instances ->
+                        register(ask, change.apply(among(instances, ref).getInstance())));
     }
 
     /** What was registered from the address of the caller, or runs there. */
     private static CompletableFuture<Answer> own(Ask ask, Function<List<Shown>, ObjectNode> form) {
         Filter filter = Filter.of(ask);
-        return ServiceReads.all(ask, ask.read()).thenApply(found -> {
+        CompletableFuture<ServiceReads.Found> readable = ask.backend()
+                .requireSomeService(ask)
+                .thenCompose(permissions -> ServiceReads.some(
+                        ask,
+                        ask.read(),
+                        permissions,
+                        service -> permissions.allows(AccessAction.ACCESS_ACTION_READ, service)));
+        return readable.thenApply(found -> {
             List<Shown> own = new ArrayList<>();
             for (InstanceState state : found.instances()) {
                 if (state.getFromAddress().equals(ask.from())

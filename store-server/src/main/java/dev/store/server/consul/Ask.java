@@ -31,7 +31,8 @@ record Ask(
         Params params,
         HttpData body,
         String from,
-        Channel store) {
+        Channel store,
+        Backend backend) {
     private static final Duration CALL_LIMIT = Duration.ofSeconds(10);
 
     /** The namespace; Store and Consul give the same one to those who name none. */
@@ -78,6 +79,14 @@ record Ask(
         CompletableFuture<Void> end = new CompletableFuture<>();
         ClientCalls.asyncServerStreamingCall(store.newCall(method, options()), request, new Each<>(each, end));
         return end;
+    }
+
+    /** The same result, delivered on the request's event loop. */
+    <T> CompletableFuture<T> onEventLoop(CompletableFuture<T> result) {
+        if (result.isDone() && context.eventLoop().inEventLoop()) {
+            return result;
+        }
+        return result.whenCompleteAsync((value, failure) -> {}, context.eventLoop());
     }
 
     /** Answers are dealt with on the connection's own thread, not on those that they come from. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.DeregisterRequest;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.Instance;
@@ -197,13 +198,25 @@ final class CatalogRoutes {
         if (node.isEmpty()) {
             throw ConsulException.badRequest("Must provide node");
         }
-        return ServiceReads.all(ask, ask.read())
-                .thenCompose(found -> CompletableFuture.allOf(on(node, found).instances().stream()
-                        .map(InstanceState::getInstance)
-                        .filter(instance -> id.isEmpty() || instance.getId().equals(id))
-                        .map(instance -> ask.call(DiscoveryGrpc.getDeregisterMethod(), removal(ask, instance)))
-                        .toArray(CompletableFuture<?>[]::new)))
+        return ask.backend()
+                .requireSomeService(ask)
+                .thenCompose(permissions -> ServiceReads.some(ask, ask.read(), permissions, permissions::knows)
+                        .thenCompose(found -> CompletableFuture.allOf(targets(on(node, found), id, permissions).stream()
+                                .map(instance -> ask.call(DiscoveryGrpc.getDeregisterMethod(), removal(ask, instance)))
+                                .toArray(CompletableFuture<?>[]::new))))
                 .thenApply(done -> Answer.bool(true));
+    }
+
+    /** The instances to deregister. If teams use the same id on one node, the caller means its own. */
+    private static List<Instance> targets(ServiceReads.Found onNode, String id, Permissions permissions) {
+        List<Instance> named = onNode.instances().stream()
+                .map(InstanceState::getInstance)
+                .filter(instance -> id.isEmpty() || instance.getId().equals(id))
+                .toList();
+        List<Instance> own = named.stream()
+                .filter(instance -> permissions.allows(AccessAction.ACCESS_ACTION_WRITE, instance.getService()))
+                .toList();
+        return id.isEmpty() || own.isEmpty() ? named : own;
     }
 
     private static DeregisterRequest removal(Ask ask, Instance instance) {

@@ -45,7 +45,7 @@ final class ConsulException extends RuntimeException {
             case TOO_LARGE -> new ConsulException(413, text);
             case INVALID_ARGUMENT, DUPLICATE_KEY -> badRequest(text);
             case INSTANCE_NOT_FOUND, CHECK_NOT_FOUND -> notFound(text);
-            case OVERLOADED, QUOTA_RATE, LOGIN_SLOWED -> new ConsulException(429, text);
+            case OVERLOADED, QUOTA_EXCEEDED, QUOTA_RATE, LOGIN_SLOWED -> new ConsulException(429, text);
             case INTERNAL -> new ConsulException(500, "internal error; the member's log has more");
             default -> new ConsulException(500, text);
         };

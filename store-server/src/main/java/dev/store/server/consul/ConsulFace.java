@@ -3,13 +3,20 @@ package dev.store.server.consul;
 import dev.store.server.face.Core;
 import dev.store.server.face.Face;
 import dev.store.server.face.Ports;
+import dev.store.server.records.KnownServices;
 
 /** Consul's HTTP API. */
 public final class ConsulFace implements Face {
+    private final KnownServices services;
+
+    public ConsulFace(KnownServices services) {
+        this.services = services;
+    }
+
     @Override
     public void open(Core core, Ports ports) {
         ports.http()
-                .add((routes, store) ->
-                        routes.addBelow("/v1/", "consul", new ConsulService(store, ConsulRoutes.all())));
+                .add((routes, store) -> routes.addBelow(
+                        "/v1/", "consul", new ConsulService(new Backend(store, core, services), ConsulRoutes.all())));
     }
 }

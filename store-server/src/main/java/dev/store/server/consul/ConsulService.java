@@ -33,11 +33,13 @@ final class ConsulService implements WholeAnswers {
 
     private static final String PATH = "/v1/";
 
+    private final Backend backend;
     private final Calls store;
     private final ConsulRoutes routes;
 
-    ConsulService(Calls store, ConsulRoutes routes) {
-        this.store = store;
+    ConsulService(Backend backend, ConsulRoutes routes) {
+        this.backend = backend;
+        this.store = backend.calls();
         this.routes = routes;
     }
 
@@ -80,7 +82,8 @@ final class ConsulService implements WholeAnswers {
                     params,
                     request.content(),
                     store.from(context),
-                    channel(context, params, calls));
+                    channel(context, params, calls),
+                    backend);
             answer = found.route().handler().answer(ask);
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);

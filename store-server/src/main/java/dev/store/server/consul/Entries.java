@@ -8,9 +8,11 @@ import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeRequest;
 import dev.store.api.v1.RangeResult;
 import dev.store.api.v1.ReadOptions;
+import dev.store.api.v1.TxnRequest;
 import dev.store.server.http.LargeBodies;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -44,6 +46,23 @@ final class Entries {
                 .setMaxBytes(LargeBodies.BYTES)
                 .build();
         return new Entries().page(ask, read, range);
+    }
+
+    /** Reads a key and its companion keys as separate ranges of one transaction. */
+    static CompletableFuture<Entries> readParts(Ask ask, ReadOptions read, List<KeySelector> parts) {
+        TxnRequest.Builder request =
+                TxnRequest.newBuilder().setNamespace(ask.namespace()).setRead(read);
+        parts.forEach(keys ->
+                request.getTxnBuilder().addThenBuilder().getRangeBuilder().setKeys(keys));
+        return ask.call(KVGrpc.getTxnMethod(), request.build()).thenApply(response -> {
+            Entries entries = new Entries();
+            entries.revision = response.getHeader().getRevision();
+            response.getResult()
+                    .getResultsList()
+                    .forEach(part -> part.getRange().getEntriesList().forEach(entries::add));
+            LargeBodies.need(ask.context(), entries.weight());
+            return entries;
+        });
     }
 
     private CompletableFuture<Entries> page(Ask ask, ReadOptions read, Range range) {

@@ -17,6 +17,7 @@ import dev.store.api.v1.WatchResponse;
 import io.grpc.ClientCall;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Waits for the first change of some keys after an index. */
@@ -35,8 +36,9 @@ final class KeyChanges implements StreamObserver<WatchResponse> {
         this.sessions = sessions;
     }
 
-    static Waits.Watch of(Ask ask, KeySelector keys) {
-        return (index, changed) -> new KeyChanges(ask, keys, false, index, changed).watch(index + 1);
+    static Waits.Watch of(Ask ask, List<KeySelector> parts) {
+        return (index, changed) ->
+                parts.forEach(keys -> new KeyChanges(ask, keys, false, index, changed).watch(index + 1));
     }
 
     static Waits.Watch ofSessions(Ask ask, KeySelector keys) {

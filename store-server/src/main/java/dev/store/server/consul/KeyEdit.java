@@ -15,26 +15,43 @@ import dev.store.api.v1.TxnOpResult;
 import dev.store.api.v1.TxnRequest;
 import dev.store.api.v1.TxnResponse;
 import dev.store.server.consul.KeyOp.Verb;
+import dev.store.server.http.PermissionChecks;
 import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
- * Operations on keys that are done together: what they depend on is read, they are worked out, and the result is written if all is
- * still as it was read; else once more.
+ * Runs operations on keys atomically. It reads what they depend on, evaluates them, and writes the result if nothing has changed in
+ * the meantime; otherwise it starts again.
+ *
+ * <p>A put must keep the key's lock, so it depends on stored state even if the caller may only write. For such a caller the state is
+ * read from this member directly, and none of it is returned.
  */
 final class KeyEdit {
     private static final int TRIES = 20;
+    private static final Set<Verb> WRITES = EnumSet.of(Verb.SET, Verb.LOCK, Verb.UNLOCK, Verb.DELETE, Verb.DELETE_TREE);
 
     private final Ask ask;
     private final List<KeyOp> ops;
+    private final Permissions permissions;
+    private final boolean writeOnly;
 
-    KeyEdit(Ask ask, List<KeyOp> ops) {
+    private KeyEdit(Ask ask, List<KeyOp> ops, Permissions permissions) {
         this.ask = ask;
         this.ops = ops;
+        this.permissions = permissions;
+        this.writeOnly = ops.stream().allMatch(op -> WRITES.contains(op.verb()) && permissions.mayWrite(names(op)))
+                && !ops.stream().allMatch(op -> permissions.mayRead(names(op)));
     }
+
+    /** What the operations depend on: the entries for each operation, and the keys of the sessions that want to lock. */
+    private record Stored(List<List<KeyValue>> entries, Map<ByteString, KeyValue> sessions) {}
 
     /**
      * What became of them.
@@ -44,19 +61,30 @@ final class KeyEdit {
      */
     record Done(List<ObjectNode> results, Map<Integer, String> errors) {}
 
-    CompletableFuture<Done> run() {
-        return ops.isEmpty() ? CompletableFuture.completedFuture(new Done(List.of(), Map.of())) : attempt(1);
+    /** Runs the operations of a transaction. */
+    static CompletableFuture<Done> all(Ask ask, List<KeyOp> ops) {
+        if (ops.isEmpty()) {
+            PermissionChecks.declarePublic(ask.context());
+            return CompletableFuture.completedFuture(new Done(List.of(), Map.of()));
+        }
+        return ask.backend().permissions(ask).thenCompose(permissions -> new KeyEdit(ask, ops, permissions).attempt(1));
     }
 
-    /** Does one operation for a caller who wants no entries, without reading first where that will do. */
+    /** Runs one operation for a caller that wants no entries, without reading first where possible. */
     static CompletableFuture<Done> one(Ask ask, KeyOp op) {
-        KeyEdit edit = new KeyEdit(ask, List.of(op));
-        if (op.verb() == Verb.DELETE || op.verb() == Verb.DELETE_TREE) {
-            Txn.Builder txn = Txn.newBuilder();
-            deletion(op).forEach(txn::addThen);
-            return edit.commit(txn.build()).thenApply(done -> new Done(List.of(), Map.of()));
-        }
-        return op.verb() == Verb.SET && op.flags() == 0 ? edit.putPlain(op) : edit.attempt(1);
+        return ask.backend().permissions(ask).thenCompose(permissions -> {
+            KeyEdit edit = new KeyEdit(ask, List.of(op), permissions);
+            if (op.verb() == Verb.DELETE || op.verb() == Verb.DELETE_TREE) {
+                return edit.commit(
+                                Txn.newBuilder().addAllThen(edit.deletion(op)).build())
+                        .thenApply(done -> new Done(List.of(), Map.of()));
+            }
+            return op.verb() == Verb.SET && op.flags() == 0 ? edit.putPlain(op) : edit.attempt(1);
+        });
+    }
+
+    private static KeySelector names(KeyOp op) {
+        return op.verb().isTree() ? OwnKeys.prefix(op.key()) : OwnKeys.only(op.key());
     }
 
     /** Most keys have nothing behind them, and need not be read. */
@@ -82,8 +110,8 @@ final class KeyEdit {
                         .build());
     }
 
-    private static List<TxnOp> deletion(KeyOp op) {
-        return (op.verb() == Verb.DELETE ? List.of(OwnKeys.withKey(op.key())) : OwnKeys.tree(op.key()))
+    private List<TxnOp> deletion(KeyOp op) {
+        return (op.verb() == Verb.DELETE ? permissions.selectors(op.key()) : OwnKeys.tree(op.key()))
                 .stream()
                         .map(keys -> TxnOp.newBuilder()
                                 .setDelete(Delete.newBuilder().setKeys(keys))
@@ -96,59 +124,110 @@ final class KeyEdit {
             throw new ConsulException(
                     500, "keys changed " + TRIES + " times while they were to be changed (expected: fewer writers)");
         }
+        return (writeOnly ? readDirectly() : read()).thenCompose(stored -> ask.backend()
+                .requireOwn(ask, sessions(Set.of(Verb.LOCK, Verb.UNLOCK)))
+                .thenCompose(own -> write(stored, number)));
+    }
+
+    private List<SessionId> sessions(Set<Verb> verbs) {
+        return ops.stream()
+                .filter(op -> verbs.contains(op.verb()))
+                .flatMap(op -> Stream.ofNullable(SessionId.parse(op.session())))
+                .distinct()
+                .toList();
+    }
+
+    private CompletableFuture<Stored> read() {
+        List<List<KeySelector>> wanted = ops.stream()
+                .map(op -> op.verb().isTree() ? List.of(OwnKeys.prefix(op.key())) : permissions.selectors(op.key()))
+                .toList();
         Txn.Builder read = Txn.newBuilder();
-        for (KeyOp op : ops) {
-            read.addThen(range(op.verb().isTree() ? OwnKeys.prefix(op.key()) : OwnKeys.withKey(op.key())));
+        wanted.forEach(parts -> parts.forEach(keys -> read.addThen(range(keys))));
+        for (SessionId session : sessions(Set.of(Verb.LOCK))) {
+            read.addThen(range(KeySelector.newBuilder().setKey(session.key()).build()));
         }
-        for (KeyOp op : ops) {
-            SessionId session = op.verb() == Verb.LOCK ? SessionId.parse(op.session()) : null;
-            if (session != null) {
-                read.addThen(
-                        range(KeySelector.newBuilder().setKey(session.key()).build()));
+        return commit(read.build()).thenApply(response -> {
+            Iterator<TxnOpResult> results =
+                    response.getResult().getResultsList().iterator();
+            Stored stored = new Stored(new ArrayList<>(), new LinkedHashMap<>());
+            for (List<KeySelector> parts : wanted) {
+                List<KeyValue> entries = new ArrayList<>();
+                parts.forEach(part -> entries.addAll(results.next().getRange().getEntriesList()));
+                stored.entries.add(entries);
             }
-        }
-        return commit(read.build()).thenCompose(response -> write(response, number));
+            results.forEachRemaining(result -> result.getRange()
+                    .getEntriesList()
+                    .forEach(session -> stored.sessions.put(session.getKey(), session)));
+            return stored;
+        });
+    }
+
+    private CompletableFuture<Stored> readDirectly() {
+        List<ByteString> keys = Stream.concat(
+                        ops.stream().flatMap(KeyEdit::withCompanions),
+                        sessions(Set.of(Verb.LOCK)).stream().map(SessionId::key))
+                .toList();
+        return ask.backend()
+                .read(ask, keys)
+                .thenApply(found -> new Stored(
+                        ops.stream()
+                                .map(op -> withCompanions(op)
+                                        .filter(found::containsKey)
+                                        .map(found::get)
+                                        .toList())
+                                .toList(),
+                        found));
+    }
+
+    private static Stream<ByteString> withCompanions(KeyOp op) {
+        ByteString key = op.key();
+        return op.verb().isTree()
+                ? Stream.of()
+                : Stream.of(key, OwnKeys.meta(key), OwnKeys.holder(key), OwnKeys.delay(key));
     }
 
     private static TxnOp range(KeySelector keys) {
         return TxnOp.newBuilder().setRange(Range.newBuilder().setKeys(keys)).build();
     }
 
-    private CompletableFuture<Done> write(TxnResponse read, int number) {
+    private CompletableFuture<Done> write(Stored stored, int number) {
         Map<ByteString, KeyState> states = new LinkedHashMap<>();
-        Map<ByteString, KeyValue> sessions = new LinkedHashMap<>();
-        List<TxnOpResult> results = read.getResult().getResultsList();
-        List<List<KeyValue>> trees = new ArrayList<>();
-        for (int i = 0; i < results.size(); i++) {
-            List<KeyValue> entries = results.get(i).getRange().getEntriesList();
-            if (i >= ops.size()) {
-                entries.forEach(session -> sessions.put(session.getKey(), session));
-            } else if (ops.get(i).verb().isTree()) {
-                trees.add(entries);
-            } else {
-                trees.add(List.of());
-                states.computeIfAbsent(ops.get(i).key(), key -> new KeyState(key, entries));
-            }
-        }
-        KeyWork work = new KeyWork(states, sessions);
+        KeyWork work = new KeyWork(states, stored.sessions);
         for (int i = 0; i < ops.size(); i++) {
-            work.apply(i, ops.get(i), trees.get(i));
+            KeyOp op = ops.get(i);
+            List<KeyValue> entries = stored.entries.get(i);
+            if (!op.verb().isTree()) {
+                states.computeIfAbsent(op.key(), key -> new KeyState(key, entries));
+            }
+            work.apply(i, op, entries);
         }
         if (!work.errors().isEmpty()) {
             return CompletableFuture.completedFuture(new Done(List.of(), work.errors()));
         }
         Txn.Builder txn = Txn.newBuilder();
-        ops.stream().filter(op -> op.verb() == Verb.DELETE_TREE).forEach(op -> deletion(op)
-                .forEach(txn::addThen));
-        states.values().stream().filter(KeyState::changed).forEach(state -> state.write(txn));
+        ops.stream().filter(op -> op.verb() == Verb.DELETE_TREE).forEach(op -> txn.addAllThen(deletion(op)));
+        states.forEach((key, state) -> {
+            if (state.changed()) {
+                state.write(txn, permissions.selectors(key));
+            }
+        });
         if (txn.getThenCount() == 0) {
-            return CompletableFuture.completedFuture(new Done(work.results(0), Map.of()));
+            return CompletableFuture.completedFuture(done(work, 0));
         }
-        states.values().forEach(state -> state.guard(txn));
+        states.forEach((key, state) -> state.guard(txn, !writeOnly || permissions.mayRead(OwnKeys.only(key))));
         return commit(txn.build())
                 .thenCompose(response -> response.getResult().getSucceeded()
                         ? CompletableFuture.completedFuture(
-                                new Done(work.results(response.getHeader().getRevision()), Map.of()))
+                                done(work, response.getHeader().getRevision()))
                         : attempt(number + 1));
+    }
+
+    private Done done(KeyWork work, long revision) {
+        List<ObjectNode> shown = work.results(revision).stream()
+                .filter(entry -> !writeOnly
+                        || permissions.isShown(OwnKeys.only(
+                                ByteString.copyFromUtf8(entry.path("Key").asText()))))
+                .toList();
+        return new Done(shown, Map.of());
     }
 }

@@ -8,6 +8,7 @@ import dev.store.api.v1.KeySelector;
 import dev.store.server.consul.KeyOp.Verb;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -42,16 +43,28 @@ final class KeyRoutes {
     }
 
     private CompletableFuture<Answer> get(Ask ask, ByteString key, boolean all) {
-        KeySelector keys = all ? OwnKeys.prefix(key) : OwnKeys.withKey(key);
+        if (all) {
+            return get(ask, key, true, List.of(OwnKeys.prefix(key)));
+        }
+        return ask.backend()
+                .permissions(ask)
+                .thenCompose(permissions -> get(ask, key, false, permissions.selectors(key)));
+    }
+
+    private CompletableFuture<Answer> get(Ask ask, ByteString key, boolean all, List<KeySelector> keys) {
         boolean keysOnly = ask.params().has("keys");
         Indexes.Selected selected = new Indexes.Selected(ask.namespace(), key, all);
-        return Waits.answer(ask, KeyChanges.of(ask, keys), (read, known) -> Entries.read(ask, read, keys, keysOnly)
-                .thenApply(entries -> {
-                    if (!all) {
-                        entries.keep(key);
-                    }
-                    return told(ask, key, entries).at(indexes.of(selected, Indexes.Seen.of(entries), known));
-                }));
+        return Waits.answer(ask, KeyChanges.of(ask, keys), (read, known) -> {
+            CompletableFuture<Entries> found = keys.size() == 1
+                    ? Entries.read(ask, read, keys.get(0), keysOnly)
+                    : Entries.readParts(ask, read, keys);
+            return found.thenApply(entries -> {
+                if (!all) {
+                    entries.keep(key);
+                }
+                return told(ask, key, entries).at(indexes.of(selected, Indexes.Seen.of(entries), known));
+            });
+        });
     }
 
     private static Answer told(Ask ask, ByteString key, Entries entries) {

@@ -101,9 +101,15 @@ final class KeyState {
         changed = true;
     }
 
-    /** Demands that all is still as it was read. */
-    void guard(Txn.Builder txn) {
-        txn.addCompares(same(key, read));
+    /**
+     * Demands that all is still as it was read.
+     *
+     * @param withKey false guards only the flags and the lock state, which needs no permission to read
+     */
+    void guard(Txn.Builder txn, boolean withKey) {
+        if (withKey) {
+            txn.addCompares(same(key, read));
+        }
         if (meta == null && holder == null && delay == null) {
             txn.addCompares(nothingBehind(key));
         } else {
@@ -129,11 +135,16 @@ final class KeyState {
                 .build();
     }
 
-    /** Writes what has changed. */
-    void write(Txn.Builder txn) {
+    /**
+     * Writes what has changed.
+     *
+     * @param parts select the key with its companion keys
+     */
+    void write(Txn.Builder txn, List<KeySelector> parts) {
         Entry now = entry;
         if (now == null) {
-            txn.addThen(TxnOp.newBuilder().setDelete(Delete.newBuilder().setKeys(OwnKeys.withKey(key))));
+            parts.forEach(keys ->
+                    txn.addThen(TxnOp.newBuilder().setDelete(Delete.newBuilder().setKeys(keys))));
             return;
         }
         put(txn, key, now.entry().getValue(), lease);

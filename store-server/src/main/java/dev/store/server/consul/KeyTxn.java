@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -25,7 +26,7 @@ final class KeyTxn {
         for (JsonNode op : body) {
             ops.add(op(op));
         }
-        return new KeyEdit(ask, ops).run().thenApply(KeyTxn::told);
+        return KeyEdit.all(ask, ops).thenApply(KeyTxn::told);
     }
 
     private static KeyOp op(JsonNode op) {
@@ -34,7 +35,11 @@ final class KeyTxn {
                     + " (expected: KV operations; services and nodes have routes of their own)");
         }
         JsonNode kv = Json.part(op, "KV");
-        ByteString key = ByteString.copyFromUtf8(Json.text(kv, "Key"));
+        String name = Json.text(kv, "Key");
+        if (!StandardCharsets.UTF_8.newEncoder().canEncode(name)) {
+            throw ConsulException.badRequest("Invalid key name: it has an unpaired surrogate (expected: UTF-8)");
+        }
+        ByteString key = ByteString.copyFromUtf8(name);
         KeyOp.Verb verb = KeyOp.Verb.of(Json.text(kv, "Verb"));
         if ((key.isEmpty() && !verb.isTree()) || OwnKeys.isHidden(key)) {
             throw ConsulException.badRequest("Missing key name");

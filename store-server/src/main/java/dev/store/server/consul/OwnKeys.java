@@ -4,17 +4,18 @@ import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.KeySpan;
+import dev.store.raft.access.ConsulKeys;
 import java.util.List;
 
 /**
- * Keys that hold what Consul knows of a key beyond its value. They stand right behind it, so that one range and one watch see all,
- * and whoever has rights to keys of a prefix has them to these.
+ * The companion keys that hold a key's flags and lock state. They sort right after the key, so that one range or watch covers them
+ * all. A permission on the key applies to them, see {@link ConsulKeys}.
  */
 final class OwnKeys {
     /** Where sessions are told of. */
-    static final ByteString SESSIONS = ByteString.copyFromUtf8(".consul/session/");
+    static final ByteString SESSIONS = ConsulKeys.SESSIONS;
 
-    private static final ByteString MARK = ByteString.copyFromUtf8("\0consul/");
+    private static final ByteString MARK = ConsulKeys.MARK;
     private static final ByteString META = MARK.concat(ByteString.copyFromUtf8("meta"));
     private static final ByteString HOLDER = MARK.concat(ByteString.copyFromUtf8("holder"));
     private static final ByteString DELAY = MARK.concat(ByteString.copyFromUtf8("delay"));
@@ -75,6 +76,10 @@ final class OwnKeys {
     /** What stands behind a key. */
     static KeySelector behind(ByteString key) {
         return span(key.concat(MARK), key.concat(END));
+    }
+
+    static KeySelector only(ByteString key) {
+        return KeySelector.newBuilder().setKey(key).build();
     }
 
     static KeySelector prefix(ByteString prefix) {

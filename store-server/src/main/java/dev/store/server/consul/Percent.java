@@ -8,9 +8,13 @@ import java.nio.charset.StandardCharsets;
 final class Percent {
     private Percent() {}
 
-    /** The bytes that a part of a path stands for. */
+    /** The bytes that a part of a path stands for. They must be UTF-8, because responses carry names in JSON strings. */
     static ByteString path(String part) {
-        return bytes(part, false);
+        ByteString bytes = bytes(part, false);
+        if (!bytes.isValidUtf8()) {
+            throw ConsulException.badRequest("Invalid name " + Json.shown(part) + " (expected: UTF-8)");
+        }
+        return bytes;
     }
 
     /** The text that a part of a query stands for, in which a plus is a blank. */

@@ -3,10 +3,10 @@ package dev.store.server.consul;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.InstanceState;
-import dev.store.api.v1.ReadOptions;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -17,12 +17,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the instance that a caller means who names an id only, as one does who speaks to the agent of his own host. Among those of
- * that id it is the newest that was registered from the same address, or runs there, or else the only one.
+ * Finds the instance that a caller means when it names only an id, as Consul's clients do. Among the instances with that id it is the
+ * newest that was registered from the caller's address or runs there, or else the only one. Instances of services on which the caller
+ * has no permission are ignored, so a foreign id looks like an unknown one.
  *
- * <p>What is known may be old: if the instance turns out to be gone, all are looked at again.
+ * <p>The index is a cache of this member's view of all services. It is rebuilt when an id is missing or its instance is gone.
  */
 final class Places {
     private static final String OF_SERVICE = "service:";
@@ -81,54 +83,69 @@ final class Places {
                 ask.from(),
                 revision,
                 instance.getChecksList().stream().map(check -> check.getName()).toList());
-        List<Place> places = known.computeIfAbsent(ask.namespace(), name -> new ConcurrentHashMap<>())
+        List<Place> places = known.computeIfAbsent(Backend.namespace(ask), name -> new ConcurrentHashMap<>())
                 .computeIfAbsent(instance.getId(), id -> new CopyOnWriteArrayList<>());
         places.removeIf(other -> other.ref.equals(place.ref));
         places.add(place);
     }
 
-    /** Does something with the service of an id; fails if there is none. */
+    /** Changes the instance with an id; fails if there is none. */
     <T> CompletableFuture<T> service(Ask ask, String id, Function<InstanceRef, CompletableFuture<T>> then) {
+        return find(ask, new Wanted(id, place -> true, AccessAction.ACCESS_ACTION_WRITE, unknownService(id)), then);
+    }
+
+    /** Reads the instance with an id; fails if there is none. */
+    <T> CompletableFuture<T> read(Ask ask, String id, Function<InstanceRef, CompletableFuture<T>> then) {
+        return find(ask, new Wanted(id, place -> true, AccessAction.ACCESS_ACTION_READ, unknownService(id)), then);
+    }
+
+    /** Changes the instance that has a check; fails if there is none. */
+    <T> CompletableFuture<T> check(Ask ask, String check, Function<InstanceRef, CompletableFuture<T>> then) {
+        String unknown =
+                "Unknown check ID " + Json.shown(check) + ". Ensure that the check ID is passed, not the check name.";
+        // Most checks are named after their instance, and need no search.
+        String id = check.startsWith(OF_SERVICE) ? check.substring(OF_SERVICE.length()) : "";
+        boolean named = known.getOrDefault(Backend.namespace(ask), Map.of()).containsKey(id);
         return find(
                 ask,
-                id,
-                place -> true,
-                then,
-                true,
-                "Unknown service ID " + Json.shown(id)
-                        + ". Ensure that the service ID is passed, not the service name.");
+                new Wanted(named ? id : null, place -> place.has(check), AccessAction.ACCESS_ACTION_WRITE, unknown),
+                then);
     }
 
-    /** Does something with the service that has a check; fails if there is none. */
-    <T> CompletableFuture<T> check(Ask ask, String check, Function<InstanceRef, CompletableFuture<T>> then) {
-        String text =
-                "Unknown check ID " + Json.shown(check) + ". Ensure that the check ID is passed, not the check name.";
-        // Most are named after their service, and need no search.
-        String id = check.startsWith(OF_SERVICE) ? check.substring(OF_SERVICE.length()) : "";
-        boolean named = known.getOrDefault(ask.namespace(), Map.of()).containsKey(id);
-        return find(ask, named ? id : null, place -> place.has(check), then, true, text);
+    private static String unknownService(String id) {
+        return "Unknown service ID " + Json.shown(id) + ". Ensure that the service ID is passed, not the service name.";
     }
 
-    private <T> CompletableFuture<T> find(
-            Ask ask,
-            @org.jspecify.annotations.Nullable String id,
-            Predicate<Place> wanted,
-            Function<InstanceRef, CompletableFuture<T>> then,
-            boolean again,
-            String unknown) {
-        Optional<Place> found = pick(ask, id, wanted);
-        if (found.isEmpty()) {
-            if (!again) {
-                return CompletableFuture.failedFuture(ConsulException.notFound(unknown));
+    /**
+     * What a request looks for.
+     *
+     * @param id null searches all instances
+     * @param action what the caller is going to do with the instance
+     * @param unknown the text of the error if there is no such instance
+     */
+    private record Wanted(@Nullable String id, Predicate<Place> fits, AccessAction action, String unknown) {}
+
+    private <T> CompletableFuture<T> find(Ask ask, Wanted wanted, Function<InstanceRef, CompletableFuture<T>> then) {
+        return ask.backend().requireSomeService(ask).thenCompose(permissions -> {
+            Optional<Place> cached = pick(ask, wanted, service -> permissions.allows(wanted.action, service));
+            if (cached.isEmpty()) {
+                return findAfresh(ask, wanted, permissions, then);
             }
-            return look(ask).thenCompose(done -> find(ask, id, wanted, then, false, unknown));
-        }
-        CompletableFuture<T> done = then.apply(found.get().ref);
-        return !again
-                ? done
-                : done.exceptionallyCompose(failure -> isGone(failure)
-                        ? look(ask).thenCompose(looked -> find(ask, id, wanted, then, false, unknown))
-                        : CompletableFuture.failedFuture(failure));
+            return then.apply(cached.get().ref)
+                    .exceptionallyCompose(failure -> isGone(failure)
+                            ? findAfresh(ask, wanted, permissions, then)
+                            : CompletableFuture.failedFuture(failure));
+        });
+    }
+
+    /** If the caller may know the instance but lacks the permission for the action, the call that follows says so. */
+    private <T> CompletableFuture<T> findAfresh(
+            Ask ask, Wanted wanted, Permissions permissions, Function<InstanceRef, CompletableFuture<T>> then) {
+        return ask.onEventLoop(look(ask))
+                .thenCompose(done -> then.apply(pick(ask, wanted, service -> permissions.allows(wanted.action, service))
+                        .or(() -> pick(ask, wanted, permissions::knows))
+                        .orElseThrow(() -> ConsulException.notFound(wanted.unknown))
+                        .ref));
     }
 
     private static boolean isGone(Throwable failure) {
@@ -136,12 +153,13 @@ final class Places {
                 && code(failure) == ErrorCode.INSTANCE_NOT_FOUND;
     }
 
-    private Optional<Place> pick(Ask ask, @org.jspecify.annotations.Nullable String id, Predicate<Place> wanted) {
-        Map<String, List<Place>> places = known.getOrDefault(ask.namespace(), Map.of());
-        List<Place> fitting = (id == null
+    private Optional<Place> pick(Ask ask, Wanted wanted, Predicate<String> services) {
+        Map<String, List<Place>> places = known.getOrDefault(Backend.namespace(ask), Map.of());
+        List<Place> fitting = (wanted.id == null
                         ? places.values().stream().flatMap(List::stream)
-                        : places.getOrDefault(id, List.of()).stream())
-                .filter(wanted)
+                        : places.getOrDefault(wanted.id, List.of()).stream())
+                .filter(wanted.fits)
+                .filter(place -> services.test(place.ref.getService()))
                 .toList();
         Comparator<Place> newest = Comparator.comparingLong(Place::revision);
         Optional<Place> own = fitting.stream()
@@ -151,36 +169,43 @@ final class Places {
         return own.isPresent() || fitting.size() != 1 ? own : Optional.of(fitting.get(0));
     }
 
-    /** Looks at all instances. Who asks while somebody looks shares the next look: this one may miss what he has just registered. */
+    /** Rebuilds the index. Requests that arrive meanwhile share the next rebuild, because this one may miss their instances. */
     private synchronized CompletableFuture<?> look(Ask ask) {
-        String who = ask.namespace() + " " + ask.context().request().headers().get("authorization", "");
-        CompletableFuture<?> running = looking.get(who);
+        String namespace = Backend.namespace(ask);
+        Backend backend = ask.backend();
+        CompletableFuture<?> running = looking.get(namespace);
         if (running == null) {
-            return begin(ask, who);
+            return begin(backend, namespace);
         }
-        return next.computeIfAbsent(
-                who, key -> running.handle((done, failure) -> who).thenCompose(done -> begin(ask, who)));
+        CompletableFuture<?> queued = next.get(namespace);
+        if (queued == null) {
+            queued = running.handleAsync(
+                            (done, failure) -> namespace,
+                            ask.context().eventLoop().withoutContext())
+                    .thenCompose(done -> begin(backend, namespace));
+            next.put(namespace, queued);
+        }
+        return queued;
     }
 
-    private synchronized CompletableFuture<?> begin(Ask ask, String who) {
-        next.remove(who);
-        CompletableFuture<?> look = read(ask);
-        looking.put(who, look);
-        return look.whenComplete((done, failure) -> ended(who, look));
+    private synchronized CompletableFuture<?> begin(Backend backend, String namespace) {
+        next.remove(namespace);
+        CompletableFuture<?> look = backend.fromAllServices(namespace, Places::index)
+                .thenAccept(places -> known.compute(namespace, (name, old) -> places.isEmpty() ? null : places));
+        looking.put(namespace, look);
+        return look.whenComplete((done, failure) -> ended(namespace, look));
     }
 
-    private synchronized void ended(String who, CompletableFuture<?> look) {
-        looking.remove(who, look);
+    private synchronized void ended(String namespace, CompletableFuture<?> look) {
+        looking.remove(namespace, look);
     }
 
-    private CompletableFuture<?> read(Ask ask) {
-        return ServiceReads.all(ask, ReadOptions.getDefaultInstance()).thenAccept(found -> {
-            Map<String, List<Place>> places = new HashMap<>();
-            for (InstanceState state : found.instances()) {
-                places.computeIfAbsent(state.getInstance().getId(), id -> new CopyOnWriteArrayList<>())
-                        .add(Place.of(state));
-            }
-            known.put(ask.namespace(), new ConcurrentHashMap<>(places));
-        });
+    private static Map<String, List<Place>> index(ServiceReads.Found found) {
+        Map<String, List<Place>> places = new ConcurrentHashMap<>();
+        for (InstanceState state : found.instances()) {
+            places.computeIfAbsent(state.getInstance().getId(), id -> new CopyOnWriteArrayList<>())
+                    .add(Place.of(state));
+        }
+        return places;
     }
 }

@@ -9,11 +9,11 @@ import dev.store.api.v1.ServiceSummary;
 import dev.store.api.v1.WatchServicesRequest;
 import dev.store.api.v1.WatchServicesResponse;
 import dev.store.server.http.LargeBodies;
+import dev.store.server.http.PermissionChecks;
 import io.grpc.ClientCall;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -62,6 +62,7 @@ final class ServiceReads {
     static CompletableFuture<Found> one(Ask ask, ReadOptions read, String service) {
         if (!NAME.matcher(service).matches()) {
             // Consul takes any name, so that its clients take this for a service that nobody has registered yet.
+            PermissionChecks.declarePublic(ask.context());
             return CompletableFuture.completedFuture(new Found(List.of(), List.of(service), 0, 0));
         }
         ResolveRequest request = ResolveRequest.newBuilder()
@@ -96,44 +97,24 @@ final class ServiceReads {
                         response.getHeader().getRevision()));
     }
 
-    /** All instances of a namespace. */
+    /** All instances of a namespace, for a caller that may read all of its services. */
     static CompletableFuture<Found> all(Ask ask, ReadOptions read) {
-        // Has the member come as far as the caller demands, and tells of which revision that is.
-        ResolveRequest fresh = ResolveRequest.newBuilder()
-                .setNamespace(ask.namespace())
-                .setRead(read)
-                .setService("-")
-                .build();
-        return ask.look(DiscoveryGrpc.getResolveMethod(), fresh)
-                .thenCompose(response -> LargeBodies.gather(
-                        ask.context(), () -> all(ask, response.getHeader().getRevision())));
+        return ask.backend()
+                .requireAllServices(ask)
+                .thenCompose(permissions -> some(ask, read, permissions, service -> true));
     }
 
-    private static CompletableFuture<Found> all(Ask ask, long revision) {
-        List<InstanceState> instances = new ArrayList<>();
-        List<String> services = new ArrayList<>();
-        long[] index = {0};
-        long[] weight = {0};
-        WatchServicesRequest request = WatchServicesRequest.newBuilder()
-                .setNamespace(ask.namespace())
-                .setAllInstances(true)
-                .setAtLeastRevision(revision)
-                .build();
-        CompletableFuture<Found> found = new CompletableFuture<>();
-        watch(ask, request, found, message -> {
-            instances.addAll(message.getInstancesList());
-            weight[0] += weight(message.getInstancesList());
-            LargeBodies.need(ask.context(), weight[0]);
-            for (ServiceSummary service : message.getServicesList()) {
-                services.add(service.getService());
-                index[0] = Math.max(index[0], service.getLastChangeRevision());
-            }
-            if (message.getComplete()) {
-                found.complete(new Found(instances, services, index[0], message.getRevision()));
-            }
-            return found.isDone();
-        });
-        return found;
+    /** The instances of the wanted services. The predicate must select only services that the caller may know of. */
+    static CompletableFuture<Found> some(Ask ask, ReadOptions read, Permissions permissions, Predicate<String> wanted) {
+        return ask.backend()
+                .fresh(ask, read)
+                .thenCompose(
+                        revision -> LargeBodies.gather(ask.context(), () -> CompletableFuture.completedFuture(revision)
+                                .thenApply(reached -> {
+                                    Found found = ask.backend().find(permissions.namespace(), reached, wanted);
+                                    LargeBodies.need(ask.context(), found.weight());
+                                    return found;
+                                })));
     }
 
     /** Waits for a change of one service, which need not exist. */

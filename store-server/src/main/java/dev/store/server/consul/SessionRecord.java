@@ -9,6 +9,7 @@ import dev.store.api.v1.KeyValue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What is kept of a session beside its leases.
@@ -20,7 +21,7 @@ import java.util.List;
  */
 record SessionRecord(String name, String node, Duration lockDelay, boolean deletes, Duration ttl, List<String> checks) {
     private static final int MAX_NAME = 256;
-    private static final Duration MAX_DELAY = Duration.ofSeconds(60);
+    static final Duration MAX_DELAY = Duration.ofSeconds(60);
     private static final Duration MIN_TTL = Duration.ofSeconds(10);
     private static final Duration MAX_TTL = Duration.ofDays(1);
     private static final Duration DEFAULT_DELAY = Duration.ofSeconds(15);
@@ -88,6 +89,17 @@ record SessionRecord(String name, String node, Duration lockDelay, boolean delet
             throw Json.wrong("LockDelay", given, "a duration such as \"15s\"");
         }
         return delay.compareTo(MAX_DELAY) > 0 ? MAX_DELAY : delay;
+    }
+
+    /** The session that a key describes; null if a client of another interface has put something else there. */
+    static @Nullable SessionRecord parse(KeyValue entry) {
+        SessionId id = SessionId.parse(
+                entry.getKey().substring(OwnKeys.SESSIONS.size()).toStringUtf8());
+        try {
+            return id == null || id.lease() != entry.getLeaseId() ? null : of(entry);
+        } catch (ConsulException e) {
+            return null;
+        }
     }
 
     /** What a key says of a session. */

@@ -8,15 +8,11 @@ import dev.store.api.v1.KeyValue;
 import dev.store.api.v1.LeaseGrantRequest;
 import dev.store.api.v1.LeaseGrpc;
 import dev.store.api.v1.LeaseRevokeRequest;
-import dev.store.api.v1.LeaseTimeToLiveRequest;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.PutRequest;
 import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeRequest;
-import dev.store.api.v1.ReadOptions;
-import dev.store.api.v1.Txn;
-import dev.store.api.v1.TxnOp;
-import dev.store.api.v1.TxnRequest;
+import dev.store.server.http.PermissionChecks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,14 +20,13 @@ import java.util.function.Predicate;
 
 /** {@code /v1/session/}: each is a lease, beside another one that outlives it by the lock delay. */
 final class SessionRoutes {
-    private static final int MAX_KEYS = 100;
 
     private final Indexes indexes = new Indexes();
 
     void add(ConsulRoutes routes) {
         routes.put("session/create", SessionRoutes::create)
                 .put("session/renew/", this::renew)
-                .put("session/destroy/", SessionRoutes::destroy)
+                .put("session/destroy/", SessionDestruction::answer)
                 .get("session/list", ask -> list(ask, OwnKeys.SESSIONS, true, session -> true))
                 .get("session/info/", this::info)
                 .get("session/node/", ask -> {
@@ -55,10 +50,22 @@ final class SessionRoutes {
         return grant(ask, id.delayLease(), ttl + session.lockDelay().toMillis())
                 .thenCompose(done -> grant(ask, id.lease(), ttl))
                 .thenCompose(done -> ask.call(KVGrpc.getPutMethod(), record))
-                .thenApply(done -> Answer.json(Json.object().put("ID", id.text())));
+                .thenApply(done -> Answer.json(Json.object().put("ID", id.text())))
+                .exceptionallyCompose(failure -> abandon(ask, id, failure));
     }
 
-    private static CompletableFuture<?> grant(Ask ask, long lease, long ttlMs) {
+    /** Revokes the leases of a session that could not be created. Without a TTL they would count against the quota for a year. */
+    private static CompletableFuture<Answer> abandon(Ask ask, SessionId id, Throwable failure) {
+        CompletableFuture<?> revoked = CompletableFuture.completedFuture(null);
+        for (long lease : List.of(id.lease(), id.delayLease())) {
+            if (ask.backend().hasLease(lease)) {
+                revoked = revoked.thenCompose(before -> revoke(ask, lease));
+            }
+        }
+        return revoked.handle((done, ignored) -> failure).thenCompose(CompletableFuture::failedFuture);
+    }
+
+    static CompletableFuture<?> grant(Ask ask, long lease, long ttlMs) {
         return ask.call(
                 LeaseGrpc.getGrantMethod(),
                 LeaseGrantRequest.newBuilder()
@@ -84,7 +91,11 @@ final class SessionRoutes {
 
     private CompletableFuture<Answer> info(Ask ask) {
         SessionId id = SessionId.parse(ask.name("session"));
-        return id == null ? Answer.json(Json.array()).now() : list(ask, id.key(), false, session -> true);
+        if (id == null) {
+            PermissionChecks.declarePublic(ask.context());
+            return Answer.json(Json.array()).now();
+        }
+        return list(ask, id.key(), false, session -> true);
     }
 
     private CompletableFuture<Answer> list(Ask ask, ByteString key, boolean all, Predicate<SessionRecord> wanted) {
@@ -102,11 +113,12 @@ final class SessionRoutes {
                         found.addAll(chunk.getEntriesList());
                         revision[0] = chunk.getHeader().getRevision();
                     })
-                    .thenApply(done -> {
+                    .thenCompose(done -> ask.backend().visibleSessions(ask, found))
+                    .thenApply(visible -> {
                         ArrayNode list = Json.array();
-                        for (KeyValue entry : found) {
-                            SessionRecord session = SessionRecord.of(entry);
-                            if (wanted.test(session)) {
+                        for (KeyValue entry : visible) {
+                            SessionRecord session = SessionRecord.parse(entry);
+                            if (session != null && wanted.test(session)) {
                                 list.add(session.json(entry));
                             }
                         }
@@ -121,70 +133,7 @@ final class SessionRoutes {
         });
     }
 
-    /** Ends a session. Keys that it still holds are kept from others for its lock delay, which begins now. */
-    private static CompletableFuture<Answer> destroy(Ask ask) {
-        SessionId id = SessionId.parse(ask.name("session"));
-        if (id == null) {
-            return Answer.bool(true).now();
-        }
-        LeaseTimeToLiveRequest held = LeaseTimeToLiveRequest.newBuilder()
-                .setNamespace(ask.namespace())
-                .setLeaseId(id.delayLease())
-                .setKeys(true)
-                .build();
-        return ask.call(LeaseGrpc.getTimeToLiveMethod(), held)
-                .thenCompose(lease -> lease.getKeysCount() == 0 ? done() : delay(ask, id, lease.getKeysList()))
-                .thenCompose(done -> revoke(ask, id.lease()))
-                .thenCompose(done -> revoke(ask, id.delayLease()))
-                .handle((done, failure) -> {
-                    if (failure != null && !Renewal.isUnknownLease(failure)) {
-                        throw ConsulException.of(failure);
-                    }
-                    return Answer.bool(true);
-                });
-    }
-
-    private static CompletableFuture<Void> done() {
-        return CompletableFuture.completedFuture(null);
-    }
-
-    private static CompletableFuture<Void> delay(Ask ask, SessionId id, List<ByteString> delays) {
-        KeySelector key = KeySelector.newBuilder().setKey(id.key()).build();
-        RangeRequest about = RangeRequest.newBuilder()
-                .setNamespace(ask.namespace())
-                .setRange(Range.newBuilder().setKeys(key))
-                .build();
-        long lease = SessionId.randomLease();
-        return ask.call(KVGrpc.getRangeMethod(), about).thenCompose(response -> {
-            if (response.getResult().getEntriesCount() == 0) {
-                // Has ended by itself, and its delay has begun.
-                return CompletableFuture.<Void>failedFuture(Renewal.unknownLease());
-            }
-            SessionRecord session = SessionRecord.of(response.getResult().getEntries(0));
-            CompletableFuture<?> moved =
-                    grant(ask, lease, Math.max(1_000, session.lockDelay().toMillis()));
-            for (int from = 0; from < delays.size(); from += MAX_KEYS) {
-                List<ByteString> some = delays.subList(from, Math.min(delays.size(), from + MAX_KEYS));
-                moved = moved.thenCompose(before -> move(ask, lease, some));
-            }
-            return moved.thenApply(last -> null);
-        });
-    }
-
-    private static CompletableFuture<?> move(Ask ask, long lease, List<ByteString> keys) {
-        Txn.Builder txn = Txn.newBuilder();
-        keys.forEach(key -> txn.addThen(TxnOp.newBuilder()
-                .setPut(Put.newBuilder().setKey(key).setKeepValue(true).setLeaseId(lease))));
-        return ask.call(
-                KVGrpc.getTxnMethod(),
-                TxnRequest.newBuilder()
-                        .setNamespace(ask.namespace())
-                        .setRead(ReadOptions.getDefaultInstance())
-                        .setTxn(txn)
-                        .build());
-    }
-
-    private static CompletableFuture<?> revoke(Ask ask, long lease) {
+    static CompletableFuture<?> revoke(Ask ask, long lease) {
         return ask.call(
                 LeaseGrpc.getRevokeMethod(),
                 LeaseRevokeRequest.newBuilder()

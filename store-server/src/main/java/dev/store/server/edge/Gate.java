@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -276,12 +277,29 @@ public final class Gate {
      */
     public CompletableFuture<Caller> admit(
             Metadata headers, @Nullable String certificate, Caller from, String what, Demand demand) {
+        return admit(headers, certificate, from, what, (rights, caller) -> rights.demand(demand));
+    }
+
+    /** The same with any check of the caller's permissions, which throws the denial. */
+    public CompletableFuture<Caller> admit(
+            Metadata headers,
+            @Nullable String certificate,
+            Caller from,
+            String what,
+            BiConsumer<Rights, Caller> check) {
         AtomicReference<Caller> known = new AtomicReference<>(from);
         Supplier<Caller> admitted = () -> {
             Identity identity = identify(headers, certificate, from, what);
             Caller caller = identity.of(from);
             known.set(caller);
-            require(caller, what, demand);
+            AccessTable table = table();
+            if (table.mode() != AccessMode.ACCESS_MODE_OFF) {
+                try {
+                    check.accept(granted(table, caller), caller);
+                } catch (StoreException e) {
+                    deny(table, caller, what, e);
+                }
+            }
             return caller;
         };
         try {

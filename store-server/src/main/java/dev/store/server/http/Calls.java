@@ -7,6 +7,7 @@ import dev.store.api.v1.LoginRequest;
 import dev.store.api.v1.LoginResponse;
 import dev.store.raft.Caller;
 import dev.store.raft.access.Demand;
+import dev.store.raft.access.Rights;
 import dev.store.server.edge.CertificateName;
 import dev.store.server.edge.Gate;
 import dev.store.server.edge.GrpcPort;
@@ -29,6 +30,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -118,15 +120,29 @@ public final class Calls implements AutoCloseable {
 
     /** Completes with who sent a request, if he may do something for which there is no call; fails if not. */
     public CompletableFuture<Caller> admit(ServiceRequestContext request, Demand demand) {
-        Origin caller = Origin.of(request);
+        return admit(request, (rights, caller) -> rights.demand(demand));
+    }
+
+    /** The same with any check of the caller's permissions, which throws the denial. */
+    public CompletableFuture<Caller> admit(ServiceRequestContext request, BiConsumer<Rights, Caller> check) {
         PermissionChecks.markChecked(request);
+        return authenticate(request, check);
+    }
+
+    /** Completes with the sender of a request. No permission is checked, so the route must still make an authorized call. */
+    public CompletableFuture<Caller> identify(ServiceRequestContext request) {
+        return authenticate(request, (rights, caller) -> {});
+    }
+
+    private CompletableFuture<Caller> authenticate(ServiceRequestContext request, BiConsumer<Rights, Caller> check) {
+        Origin caller = Origin.of(request);
         String route = route(request);
         return gate.admit(
                 proof(request),
                 caller.certificateName(),
                 Caller.anonymous(caller.address(), HTTP).through(via(request), route),
                 route,
-                demand);
+                check);
     }
 
     /** Names the interface that a request belongs to, for the audit log and for the records that the request writes. */
