@@ -21,21 +21,16 @@ record OwnIdentity(List<X509Certificate> chain, PrivateKey key) {
         List<X509Certificate> chain = certificates.certificates();
         // A pipe that holds both can be read only once.
         PemFile keys = key.equals(certificate) ? certificates : PemFile.read(key);
-        return new OwnIdentity(List.copyOf(chain), key(key, keys, chain.get(0)));
+        return new OwnIdentity(List.copyOf(chain), key(keys, chain.get(0)));
     }
 
     /** The key in a file, if it is that of the certificate. */
     static PrivateKey key(Path file, X509Certificate certificate) {
-        return key(file, PemFile.read(file), certificate);
+        return key(PemFile.read(file), certificate);
     }
 
-    private static PrivateKey key(Path file, PemFile content, X509Certificate certificate) {
-        PrivateKey key = content.key(certificate.getPublicKey());
-        if (!belongTogether(certificate, key)) {
-            throw new IllegalArgumentException(file + ": not the key of the certificate of "
-                    + certificate.getSubjectX500Principal().getName());
-        }
-        return key;
+    private static PrivateKey key(PemFile content, X509Certificate certificate) {
+        return content.key(certificate, "the certificate of " + certificate.getSubjectX500Principal().getName());
     }
 
     /** Says what is wrong with the time of the certificate, which a member would only refuse. */
@@ -53,27 +48,6 @@ record OwnIdentity(List<X509Certificate> chain, PrivateKey key) {
                     certificate + ": not valid before " + from + ", and the clock of this machine says " + now);
         }
         return this;
-    }
-
-    private static boolean belongTogether(X509Certificate certificate, PrivateKey key) {
-        String algorithm =
-                switch (key.getAlgorithm().toUpperCase(Locale.ROOT)) {
-                    case "EC" -> "SHA256withECDSA";
-                    case "RSA", "DSA" -> "SHA256with" + key.getAlgorithm();
-                    default -> key.getAlgorithm();
-                };
-        byte[] probe = {1, 2, 3};
-        try {
-            Signature signer = Signature.getInstance(algorithm);
-            signer.initSign(key);
-            signer.update(probe);
-            byte[] signature = signer.sign();
-            signer.initVerify(certificate.getPublicKey());
-            signer.update(probe);
-            return signer.verify(signature);
-        } catch (GeneralSecurityException e) {
-            return false;
-        }
     }
 
     /** Without the key. */

@@ -2,58 +2,46 @@ package dev.store.api.tls;
 
 import dev.store.api.files.InputFiles;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.PrivateKey;
-import java.security.PublicKey;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.BiFunction;
 
-/** A file of certificates and keys between {@code -----BEGIN …-----} and {@code -----END …-----}, with anything around them. */
-final class PemFile {
-    /** Far more than all authorities of an operating system take. */
-    private static final int MOST_BYTES = 4 * 1024 * 1024;
+/**
+ * The certificates and private keys of a PEM file (RFC 7468), for clients and members alike. Text between the blocks is ignored. Keys
+ * may be PKCS #8, PKCS #1 or SEC 1, without a password.
+ */
+public final class PemFile {
+    /** Far more than the CA bundle of an operating system. */
+    private static final int MAX_BYTES = 4 * 1024 * 1024;
 
     private static final String BEGIN = "-----BEGIN ";
-    private static final String ENCRYPTED_KEY = "ENCRYPTED PRIVATE KEY";
     private static final String DASHES = "-----";
-    private static final byte SEQUENCE = 0x30;
-    private static final byte OCTETS = 0x04;
-    private static final byte[] VERSION_0 = {0x02, 0x01, 0x00};
 
-    private static final class Block {
-        private final String label;
-        private final byte[] content;
+    private record Block(String label, String body) {}
 
-        Block(String label, byte[] content) {
-            this.label = label;
-            this.content = content;
-        }
+    private final List<Block> blocks = new ArrayList<>();
+    private final BiFunction<String, String, ? extends RuntimeException> errors;
+
+    private PemFile(BiFunction<String, String, ? extends RuntimeException> errors) {
+        this.errors = errors;
     }
 
-    private final Path file;
-    private final List<Block> blocks;
-
-    private PemFile(Path file, List<Block> blocks) {
-        this.file = file;
-        this.blocks = blocks;
-    }
-
-    /** @throws IllegalArgumentException if it cannot be read, with what to do */
+    /** @throws IllegalArgumentException if the file cannot be read or parsed */
     static PemFile read(Path file) {
-        String text;
+        byte[] content;
         try {
-            text = new String(InputFiles.read(file, MOST_BYTES), StandardCharsets.ISO_8859_1);
+            content = InputFiles.read(file, MAX_BYTES);
         } catch (NoSuchFileException e) {
             throw new IllegalArgumentException(file + ": no such file (expected: a PEM file)", e);
         } catch (AccessDeniedException e) {
@@ -61,123 +49,89 @@ final class PemFile {
         } catch (IOException e) {
             throw new IllegalArgumentException(file + ": cannot be read: " + e.getMessage(), e);
         }
-        return new PemFile(file, blocks(file, text));
+        return parse(content, (problem, expected) -> new IllegalArgumentException(file + ": " + problem + " (expected: " + expected + ")"));
     }
 
-    private static List<Block> blocks(Path file, String text) {
-        List<Block> blocks = new ArrayList<>();
+    /**
+     * Splits the content of a file into its blocks.
+     *
+     * @param errors makes the exceptions of this object from what is wrong and what was expected
+     */
+    public static PemFile parse(byte[] content, BiFunction<String, String, ? extends RuntimeException> errors) {
+        PemFile file = new PemFile(errors);
+        String text = new String(content, StandardCharsets.ISO_8859_1);
         int from = text.indexOf(BEGIN);
         while (from >= 0) {
             int labelEnds = text.indexOf(DASHES, from + BEGIN.length());
             String label = labelEnds < 0 ? "" : text.substring(from + BEGIN.length(), labelEnds);
-            int ends = labelEnds < 0 ? -1 : text.indexOf("-----END " + label + DASHES, labelEnds);
+            int ends = labelEnds < 0 ? -1 : text.indexOf("-----END " + label + DASHES, labelEnds + DASHES.length());
             if (ends < 0) {
-                throw new IllegalArgumentException(file + ": is cut off (expected: an -----END …----- for each begin)");
+                throw errors.apply("is cut off", "an -----END line for each -----BEGIN line");
             }
-            String body = text.substring(labelEnds + DASHES.length(), ends);
-            // As OpenSSL wrote encrypted keys once, with headers.
-            boolean encrypted = body.contains("Proc-Type: 4,ENCRYPTED");
-            blocks.add(new Block(encrypted ? ENCRYPTED_KEY : label, encrypted ? new byte[0] : content(file, body)));
+            file.blocks.add(new Block(label, text.substring(labelEnds + DASHES.length(), ends)));
             from = text.indexOf(BEGIN, ends);
         }
-        return blocks;
+        return file;
     }
 
-    private static byte[] content(Path file, String text) {
-        try {
-            return Base64.getMimeDecoder().decode(text);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(file + ": is damaged (expected: Base64 between its marks)", e);
-        }
-    }
-
-    /** All certificates, in their order: at least one. */
-    List<X509Certificate> certificates() {
-        List<X509Certificate> certificates = new ArrayList<>();
-        for (Block block : blocks) {
-            if (block.label.endsWith("CERTIFICATE")) {
-                certificates.add(certificate(block.content));
-            }
-        }
+    /** All certificates, in order; at least one. */
+    public List<X509Certificate> certificates() {
+        List<X509Certificate> certificates = blocks.stream()
+                .filter(block -> block.label.endsWith("CERTIFICATE"))
+                .map(this::certificate)
+                .toList();
         if (certificates.isEmpty()) {
-            throw new IllegalArgumentException(file + ": " + described() + " (expected: -----BEGIN CERTIFICATE-----)");
+            throw errors.apply("holds no certificate" + hint(), "a PEM file with -----BEGIN CERTIFICATE-----");
         }
         return certificates;
     }
 
-    private X509Certificate certificate(byte[] content) {
+    /**
+     * The first private key, which must be that of a certificate.
+     *
+     * @param source names the certificate in error messages
+     */
+    public PrivateKey key(X509Certificate certificate, String source) {
+        Block block = blocks.stream()
+                .filter(each -> each.label.endsWith("PRIVATE KEY"))
+                .findFirst()
+                .orElseThrow(() -> errors.apply("holds no private key" + hint(), "a PEM file with -----BEGIN PRIVATE KEY-----"));
+        // OpenSSL's traditional format marks an encrypted key by a header.
+        if (block.label.equals("ENCRYPTED PRIVATE KEY") || block.body.contains("Proc-Type: 4,ENCRYPTED")) {
+            throw errors.apply("is protected by a password", "a key without one: openssl pkey -in FILE -out NEW-FILE");
+        }
+        byte[] der = decode(block);
+        byte[] pkcs8 = block.label.equals("PRIVATE KEY") ? der : PrivateKeys.toPkcs8(der, certificate.getPublicKey());
+        return PrivateKeys.matching(pkcs8, certificate.getPublicKey())
+                .orElseThrow(() -> errors.apply(
+                        "is not the key of " + source,
+                        "the " + certificate.getPublicKey().getAlgorithm() + " key that the certificate was issued for"));
+    }
+
+    private X509Certificate certificate(Block block) {
         try {
-            return (X509Certificate)
-                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(content));
+            return (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(decode(block)));
         } catch (GeneralSecurityException e) {
-            throw new IllegalArgumentException(
-                    file + ": holds a certificate that cannot be read: " + e.getMessage(), e);
+            throw errors.apply("is damaged: " + e.getMessage(), "X.509 certificates");
         }
     }
 
-    /** The first private key, which must be that of the certificate with {@code publicKey}. */
-    PrivateKey key(PublicKey publicKey) {
-        for (Block block : blocks) {
-            if (block.label.equals(ENCRYPTED_KEY)) {
-                throw new IllegalArgumentException(
-                        file + ": an encrypted key (expected: one without a password, as `openssl" + " pkey -in " + file
-                                + " -out NEW` writes it)");
-            }
-            if (block.label.endsWith("PRIVATE KEY")) {
-                return key(block, publicKey);
-            }
-        }
-        throw new IllegalArgumentException(file + ": " + described() + " (expected: -----BEGIN PRIVATE KEY-----)");
-    }
-
-    private PrivateKey key(Block block, PublicKey publicKey) {
-        // "RSA PRIVATE KEY" and "EC PRIVATE KEY" are what PKCS #8 wraps together with the name of the algorithm, which
-        // the
-        // certificate has too.
-        byte[] wrapped =
-                block.label.equals("PRIVATE KEY") ? block.content : wrap(block.content, publicKey.getEncoded());
+    private byte[] decode(Block block) {
         try {
-            return KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(wrapped));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalArgumentException(
-                    file + ": no key of kind " + publicKey.getAlgorithm() + " as the certificate needs it", e);
+            return Base64.getMimeDecoder().decode(block.body);
+        } catch (IllegalArgumentException e) {
+            throw errors.apply("is damaged", "Base64 between the -----BEGIN and -----END lines");
         }
     }
 
-    private static byte[] wrap(byte[] key, byte[] subjectPublicKeyInfo) {
-        int algorithmAt = 1 + lengthBytes(subjectPublicKeyInfo[1]);
-        int algorithmBytes = 2 + subjectPublicKeyInfo[algorithmAt + 1];
-        ByteArrayOutputStream inner = new ByteArrayOutputStream();
-        inner.writeBytes(VERSION_0);
-        inner.write(subjectPublicKeyInfo, algorithmAt, algorithmBytes);
-        writeValue(inner, OCTETS, key);
-        ByteArrayOutputStream outer = new ByteArrayOutputStream();
-        writeValue(outer, SEQUENCE, inner.toByteArray());
-        return outer.toByteArray();
-    }
-
-    private static int lengthBytes(byte first) {
-        return first >= 0 ? 1 : 1 + (first & 0x7f);
-    }
-
-    private static void writeValue(ByteArrayOutputStream out, byte type, byte[] content) {
-        out.write(type);
-        if (content.length < 0x80) {
-            out.write(content.length);
-        } else {
-            out.write(0x82);
-            out.write(content.length >> 8);
-            out.write(content.length);
-        }
-        out.writeBytes(content);
-    }
-
-    private String described() {
+    private String hint() {
         if (blocks.isEmpty()) {
-            return "no PEM file";
+            return ": it is no PEM file";
         }
-        return blocks.get(0).label.endsWith("PRIVATE KEY")
-                ? "a private key; are certificate and key swapped?"
-                : "has only a " + blocks.get(0).label.replaceAll("[^A-Z0-9 ]", "?");
+        String label = blocks.get(0).label;
+        if (label.endsWith("PRIVATE KEY")) {
+            return " but a private key; are certificate and key swapped?";
+        }
+        return label.endsWith("CERTIFICATE") ? " but a certificate; are certificate and key swapped?" : "";
     }
 }

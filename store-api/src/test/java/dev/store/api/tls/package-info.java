@@ -1,0 +1,4 @@
+@NullMarked
+package dev.store.api.tls;
+
+import org.jspecify.annotations.NullMarked;
