@@ -260,7 +260,10 @@ public final class Limits {
     /** Most bytes of keys and values in the answer to a range of etcd's protocol, which has no pages. */
     public static final int ETCD_RANGE_BYTES = 64 * 1024 * 1024;
 
-    /** Longest name of a user, role or token, in characters. */
+    /** Longest name of a user, in characters. */
+    public static final int USER_NAME_CHARACTERS = 255;
+
+    /** Longest name of a role or token, in characters. */
     public static final int ACCESS_NAME_CHARACTERS = 64;
 
     /** Most users of a cluster. */

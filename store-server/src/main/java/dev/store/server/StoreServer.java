@@ -167,7 +167,8 @@ public final class StoreServer implements AutoCloseable {
      * @throws IOException if the port cannot be opened
      */
     public static StoreServer start(ServerSettings settings, FatalHandler fatal, Face... more) throws IOException {
-        NodeTls tls = NodeTls.open(settings.tls(), settings.node().name());
+        NodeTls tls = NodeTls.open(
+                settings.tls(), settings.node().name(), settings.access().svidAuthorities());
         NodeThreads threads = new NodeThreads();
         List<Face> faces =
                 Stream.concat(Faces.of(threads).stream(), Stream.of(more)).toList();

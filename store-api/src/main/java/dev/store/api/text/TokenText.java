@@ -2,8 +2,8 @@ package dev.store.api.text;
 
 /** What a token looks like: text that fits into a header. */
 public final class TokenText {
-    /** Room for a JWT with many claims; members take headers of 8 KiB in all. */
-    public static final int MOST_CHARACTERS = 7 * 1024;
+    /** Room for a JWT with many claims; members accept 64 KiB of headers in all. */
+    public static final int MOST_CHARACTERS = 48 * 1024;
 
     private TokenText() {}
 

@@ -1,13 +1,10 @@
 package dev.store.api.tls;
 
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
-import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * A certificate with those that vouch for it, and its key.
@@ -30,7 +27,9 @@ record OwnIdentity(List<X509Certificate> chain, PrivateKey key) {
     }
 
     private static PrivateKey key(PemFile content, X509Certificate certificate) {
-        return content.key(certificate, "the certificate of " + certificate.getSubjectX500Principal().getName());
+        return content.key(
+                certificate,
+                "the certificate of " + certificate.getSubjectX500Principal().getName());
     }
 
     /** Says what is wrong with the time of the certificate, which a member would only refuse. */

@@ -5,7 +5,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -49,7 +48,10 @@ public final class PemFile {
         } catch (IOException e) {
             throw new IllegalArgumentException(file + ": cannot be read: " + e.getMessage(), e);
         }
-        return parse(content, (problem, expected) -> new IllegalArgumentException(file + ": " + problem + " (expected: " + expected + ")"));
+        return parse(
+                content,
+                (problem, expected) ->
+                        new IllegalArgumentException(file + ": " + problem + " (expected: " + expected + ")"));
     }
 
     /**
@@ -95,7 +97,8 @@ public final class PemFile {
         Block block = blocks.stream()
                 .filter(each -> each.label.endsWith("PRIVATE KEY"))
                 .findFirst()
-                .orElseThrow(() -> errors.apply("holds no private key" + hint(), "a PEM file with -----BEGIN PRIVATE KEY-----"));
+                .orElseThrow(() ->
+                        errors.apply("holds no private key" + hint(), "a PEM file with -----BEGIN PRIVATE KEY-----"));
         // OpenSSL's traditional format marks an encrypted key by a header.
         if (block.label.equals("ENCRYPTED PRIVATE KEY") || block.body.contains("Proc-Type: 4,ENCRYPTED")) {
             throw errors.apply("is protected by a password", "a key without one: openssl pkey -in FILE -out NEW-FILE");
@@ -105,12 +108,14 @@ public final class PemFile {
         return PrivateKeys.matching(pkcs8, certificate.getPublicKey())
                 .orElseThrow(() -> errors.apply(
                         "is not the key of " + source,
-                        "the " + certificate.getPublicKey().getAlgorithm() + " key that the certificate was issued for"));
+                        "the " + certificate.getPublicKey().getAlgorithm()
+                                + " key that the certificate was issued for"));
     }
 
     private X509Certificate certificate(Block block) {
         try {
-            return (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(decode(block)));
+            return (X509Certificate) CertificateFactory.getInstance("X.509")
+                    .generateCertificate(new ByteArrayInputStream(decode(block)));
         } catch (GeneralSecurityException e) {
             throw errors.apply("is damaged: " + e.getMessage(), "X.509 certificates");
         }

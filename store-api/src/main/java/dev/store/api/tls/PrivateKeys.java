@@ -6,10 +6,10 @@ import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
+import java.security.interfaces.RSAKey;
 import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.PSSParameterSpec;
-import java.security.interfaces.RSAKey;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -24,7 +24,8 @@ final class PrivateKeys {
     /** The key, if it can be decoded and forms a pair with the public key. */
     static Optional<PrivateKey> matching(byte[] pkcs8, PublicKey certified) {
         try {
-            PrivateKey key = KeyFactory.getInstance(certified.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
+            PrivateKey key =
+                    KeyFactory.getInstance(certified.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
             return isPair(key, certified) ? Optional.of(key) : Optional.empty();
         } catch (GeneralSecurityException | RuntimeException e) {
             // The JDK reports some damaged keys by unchecked exceptions.
@@ -40,7 +41,10 @@ final class PrivateKeys {
                     default -> certified.getAlgorithm();
                 });
         if (certified instanceof RSAKey rsa && certified.getAlgorithm().equals("RSASSA-PSS")) {
-            signature.setParameter(rsa.getParams() != null ? rsa.getParams() : new PSSParameterSpec("SHA-256", "MGF1", MGF1ParameterSpec.SHA256, 32, 1));
+            signature.setParameter(
+                    rsa.getParams() != null
+                            ? rsa.getParams()
+                            : new PSSParameterSpec("SHA-256", "MGF1", MGF1ParameterSpec.SHA256, 32, 1));
         }
         byte[] text = {1, 2, 3};
         signature.initSign(key);

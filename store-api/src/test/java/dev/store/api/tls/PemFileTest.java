@@ -29,10 +29,15 @@ class PemFileTest {
             X509Bundle bundle = certificate(algorithm);
             Path certificate = Files.writeString(folder.resolve("own.crt"), bundle.getCertificatePEM());
             for (String form : forms(bundle)) {
-                for (String text : List.of(form, "\uFEFFBag Attributes\r\n" + form.replace("\n", "\r\n"), bundle.getCertificatePEM() + form)) {
+                for (String text : List.of(
+                        form,
+                        "\uFEFFBag Attributes\r\n" + form.replace("\n", "\r\n"),
+                        bundle.getCertificatePEM() + form)) {
                     Path key = Files.writeString(folder.resolve("own.key"), text);
 
-                    assertThat(TlsFiles.read(null, certificate, key).certificate()).as("%s", text).contains(bundle.getCertificate());
+                    assertThat(TlsFiles.read(null, certificate, key).certificate())
+                            .as("%s", text)
+                            .contains(bundle.getCertificate());
                 }
             }
         }
@@ -44,7 +49,8 @@ class PemFileTest {
         for (Algorithm algorithm : List.of(Algorithm.ecp256, Algorithm.ecp384, Algorithm.ed25519)) {
             for (String form : forms(certificate(algorithm))) {
                 Path key = Files.writeString(folder.resolve("other.key"), form);
-                assertThatThrownBy(() -> PemText.key(key, own.getCertificate())).hasMessageContaining("is not the key of");
+                assertThatThrownBy(() -> PemText.key(key, own.getCertificate()))
+                        .hasMessageContaining("is not the key of");
             }
         }
         Path encrypted = Files.writeString(folder.resolve("encrypted.key"), pem("ENCRYPTED PRIVATE KEY", new byte[9]));
@@ -52,7 +58,11 @@ class PemFileTest {
     }
 
     private static X509Bundle certificate(Algorithm algorithm) throws Exception {
-        return new CertificateBuilder().algorithm(algorithm).subject("CN=own").setIsCertificateAuthority(true).buildSelfSigned();
+        return new CertificateBuilder()
+                .algorithm(algorithm)
+                .subject("CN=own")
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned();
     }
 
     private static List<String> forms(X509Bundle bundle) throws Exception {
@@ -62,12 +72,24 @@ class PemFileTest {
         List<String> forms = new ArrayList<>(List.of(pem("PRIVATE KEY", pkcs8)));
         if (bundle.getKeyPair().getPrivate() instanceof ECPrivateKey key) {
             // As `openssl ecparam -genkey` writes it: with curve and public key, which takes the length past 127 bytes.
-            byte[] point = SubjectPublicKeyInfo.getInstance(bundle.getKeyPair().getPublic().getEncoded()).getPublicKeyData().getBytes();
+            byte[] point = SubjectPublicKeyInfo.getInstance(
+                            bundle.getKeyPair().getPublic().getEncoded())
+                    .getPublicKeyData()
+                    .getBytes();
             byte[] full = new org.bouncycastle.asn1.sec.ECPrivateKey(
-                            key.getParams().getOrder().bitLength(), key.getS(), new DERBitString(point), info.getPrivateKeyAlgorithm().getParameters())
+                            key.getParams().getOrder().bitLength(),
+                            key.getS(),
+                            new DERBitString(point),
+                            info.getPrivateKeyAlgorithm().getParameters())
                     .getEncoded();
-            String curve = pem("EC PARAMETERS", info.getPrivateKeyAlgorithm().getParameters().toASN1Primitive().getEncoded());
-            forms.addAll(List.of(pem("EC PRIVATE KEY", bare), pem("EC PRIVATE KEY", full), curve + pem("EC PRIVATE KEY", full)));
+            String curve = pem(
+                    "EC PARAMETERS",
+                    info.getPrivateKeyAlgorithm()
+                            .getParameters()
+                            .toASN1Primitive()
+                            .getEncoded());
+            forms.addAll(List.of(
+                    pem("EC PRIVATE KEY", bare), pem("EC PRIVATE KEY", full), curve + pem("EC PRIVATE KEY", full)));
         } else if (bundle.getKeyPair().getPrivate().getAlgorithm().equals("RSA")) {
             forms.add(pem("RSA PRIVATE KEY", bare));
         }
@@ -75,6 +97,7 @@ class PemFileTest {
     }
 
     private static String pem(String label, byte[] der) {
-        return "-----BEGIN " + label + "-----\n" + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der) + "\n-----END " + label + "-----\n";
+        return "-----BEGIN " + label + "-----\n"
+                + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der) + "\n-----END " + label + "-----\n";
     }
 }

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
             "  store user add payments --no-password       comes with a certificate"
         })
 final class UserAdd extends CallCommand {
-    @Parameters(index = "0", paramLabel = "USER", description = "1 to 64 of a-z, A-Z, 0-9 and . _ - @ +")
+    @Parameters(index = "0", paramLabel = "USER", description = "1 to 255 of a-z, A-Z, 0-9 and . _ - @ + : | / =")
     String user = "";
 
     @Mixin

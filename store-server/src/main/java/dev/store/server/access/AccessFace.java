@@ -3,13 +3,9 @@ package dev.store.server.access;
 import dev.store.server.face.Core;
 import dev.store.server.face.Face;
 import dev.store.server.face.Ports;
-import dev.store.server.settings.AccessSettings;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Users and rights. */
@@ -19,11 +15,16 @@ public final class AccessFace implements Face {
     private static final Duration LOOK_AT_MODE = Duration.ofSeconds(1);
 
     private volatile @Nullable Exposure exposure;
+    private volatile @Nullable IdentityProviders providers;
 
     @Override
     public List<String> problems() {
         Exposure open = exposure;
-        return open == null ? List.of() : open.problems();
+        IdentityProviders external = providers;
+        return open == null || external == null
+                ? List.of()
+                : Stream.concat(open.problems().stream(), external.problems().stream())
+                        .toList();
     }
 
     @Override
@@ -38,19 +39,12 @@ public final class AccessFace implements Face {
             }
         });
         core.gate().add(refusals);
-        AccessSettings settings = core.settings().access();
-        if (!settings.jwtIssuer().isEmpty()) {
-            knowTokensOfIssuer(core, settings);
-        }
+        IdentityProviders external =
+                new IdentityProviders(core.settings().access().allProviders(), core.gate()::table);
+        providers = external;
+        core.gate().add(external);
+        external.refreshKeys();
+        core.threads().every(LOOK_AT_KEYS, "keys of identity providers", external::refreshKeys);
         ports.grpc().add(new AccessService(core, new Who(core.gate(), core.headers()), refusals));
-    }
-
-    private static void knowTokensOfIssuer(Core core, AccessSettings settings) {
-        ThreadPoolExecutor reader = new ThreadPoolExecutor(
-                1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new DefaultThreadFactory("store-issuer", true));
-        reader.allowCoreThreadTimeOut(true);
-        IssuerKeys keys = new IssuerKeys(settings.jwtKeys(), reader, System::nanoTime);
-        core.threads().every(LOOK_AT_KEYS, "keys of the issuer", keys::refresh);
-        core.gate().add(new IssuerTokens(settings, keys, core.gate()::table, System::currentTimeMillis));
     }
 }

@@ -2,93 +2,61 @@ package dev.store.server.access;
 
 import com.google.protobuf.ByteString;
 import com.nimbusds.jose.JOSEException;
-import com.nimbusds.jose.JOSEObjectType;
-import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.proc.BadJOSEException;
-import com.nimbusds.jose.proc.DefaultJOSEObjectTypeVerifier;
-import com.nimbusds.jose.proc.JWSVerificationKeySelector;
-import com.nimbusds.jose.proc.SecurityContext;
+import com.nimbusds.jwt.JWT;
 import com.nimbusds.jwt.JWTClaimsSet;
-import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
-import com.nimbusds.jwt.proc.DefaultJWTProcessor;
+import com.nimbusds.jwt.JWTParser;
+import com.nimbusds.jwt.SignedJWT;
+import com.nimbusds.jwt.proc.BadJWTException;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.text.PrintableText;
+import dev.store.api.text.TokenText;
 import dev.store.raft.access.AccessTable;
 import dev.store.server.edge.Gate;
 import dev.store.server.edge.Identity;
-import dev.store.server.settings.AccessSettings;
 import java.text.ParseException;
-import java.time.Instant;
-import java.util.Date;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows users by the tokens of another issuer. What was verified is remembered until it expires or the keys change: a signature
- * takes as long as a hundred lookups.
+ * Authenticates callers by the JWTs of identity providers. A signature check is slow, so the result is cached until the token expires,
+ * the provider's keys change, or users or roles change.
  */
 final class IssuerTokens implements Gate.Verifier {
-    private static final int REMEMBERED = 10_000;
-    private static final int LONGEST = 8 * 1024;
+    private static final int CACHED_TOKENS = 10_000;
 
-    /** Clocks of issuers and members may differ by this much. */
-    private static final int LEEWAY_SECONDS = 30;
-
-    /** Who can check a signature of these cannot make one. */
-    private static final Set<JWSAlgorithm> ALGORITHMS = Set.of(
-            JWSAlgorithm.RS256,
-            JWSAlgorithm.RS384,
-            JWSAlgorithm.RS512,
-            JWSAlgorithm.PS256,
-            JWSAlgorithm.PS384,
-            JWSAlgorithm.PS512,
-            JWSAlgorithm.ES256,
-            JWSAlgorithm.ES384,
-            JWSAlgorithm.ES512);
-
+    private final List<Issuer> issuers;
     private final Supplier<AccessTable> table;
     private final LongSupplier clockMs;
-    private final String userClaim;
-    private final IssuerKeys keys;
-    private final DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
+    private volatile Cache cache = new Cache(AccessTable.empty());
 
-    /** By the hash of the token. Guarded by itself. */
-    private final Map<ByteString, Verified> verified = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
+    private record Verified(Identity identity, IssuerKeys keys, long keyChanges) {}
 
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<ByteString, Verified> eldest) {
-            return size() > REMEMBERED;
+    /** The results that are valid for one access table, by the hash of the token. */
+    private record Cache(AccessTable table, Map<ByteString, Verified> results) {
+        Cache(AccessTable table) {
+            this(table, Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
+                private static final long serialVersionUID = 1L;
+
+                @Override
+                protected boolean removeEldestEntry(Map.Entry<ByteString, Verified> eldest) {
+                    return size() > CACHED_TOKENS;
+                }
+            }));
         }
-    };
+    }
 
-    private record Verified(String user, long expiresAtMs, long keyChanges) {}
-
-    IssuerTokens(AccessSettings settings, IssuerKeys keys, Supplier<AccessTable> table, LongSupplier clockMs) {
+    IssuerTokens(List<Issuer> issuers, Supplier<AccessTable> table, LongSupplier clockMs) {
+        this.issuers = issuers;
         this.table = table;
-        this.keys = keys;
         this.clockMs = clockMs;
-        this.userClaim = settings.jwtUser();
-        processor.setJWSKeySelector(new JWSVerificationKeySelector<>(ALGORITHMS, keys));
-        processor.setJWSTypeVerifier(
-                new DefaultJOSEObjectTypeVerifier<>(JOSEObjectType.JWT, new JOSEObjectType("at+jwt"), null));
-        DefaultJWTClaimsVerifier<SecurityContext> claims =
-                new DefaultJWTClaimsVerifier<>(
-                        settings.jwtAudience(),
-                        new JWTClaimsSet.Builder().issuer(settings.jwtIssuer()).build(),
-                        Set.of("exp", userClaim)) {
-                    @Override
-                    protected Date currentTime() {
-                        return Date.from(Instant.ofEpochMilli(clockMs.getAsLong()));
-                    }
-                };
-        claims.setMaxClockSkew(LEEWAY_SECONDS);
-        processor.setJWTClaimsSetVerifier(claims);
     }
 
     @Override
@@ -96,47 +64,99 @@ final class IssuerTokens implements Gate.Verifier {
         if (!token.startsWith("ey") || token.indexOf('.') < 0) {
             return null;
         }
-        if (token.length() > LONGEST) {
-            throw refused(token.length() + " characters", "at most " + LONGEST);
+        if (token.length() > TokenText.MOST_CHARACTERS) {
+            throw refused(token.length() + " characters", "at most " + TokenText.MOST_CHARACTERS);
+        }
+        AccessTable now = table.get();
+        Cache current = cache;
+        if (current.table != now) {
+            current = new Cache(now);
+            cache = current;
         }
         ByteString hash = Gate.hash(token);
-        Verified known;
-        synchronized (verified) {
-            known = verified.get(hash);
+        Verified known = current.results.get(hash);
+        if (known == null
+                || known.keyChanges != known.keys.changes()
+                || known.identity.expiresAtMs() <= clockMs.getAsLong()) {
+            known = check(token, now);
+            current.results.put(hash, known);
         }
-        if (known == null || known.keyChanges != keys.changes() || known.expiresAtMs <= clockMs.getAsLong()) {
-            known = check(token);
-            synchronized (verified) {
-                verified.put(hash, known);
-            }
-        }
-        if (!table.get().users().containsKey(known.user)) {
-            throw refused("it names the user " + PrintableText.of(known.user), "one that exists here");
-        }
-        return new Identity(known.user, 0, known.expiresAtMs);
+        return known.identity;
     }
 
-    private Verified check(String token) {
-        long keyChanges = keys.changes();
+    private Verified check(String token, AccessTable now) {
+        JWT parsed;
+        JWTClaimsSet claims;
         try {
-            JWTClaimsSet claims = processor.process(token, null);
-            Object user = claims.getClaim(userClaim);
-            if (!(user instanceof String name)) {
-                throw refused("claim " + userClaim + " is no text", "the name of a user");
-            }
-            return new Verified(
-                    name,
-                    claims.getExpirationTime()
-                            .toInstant()
-                            .plusSeconds(LEEWAY_SECONDS)
-                            .toEpochMilli(),
-                    keyChanges);
-        } catch (ParseException e) {
+            parsed = JWTParser.parse(token);
+            claims = parsed.getJWTClaimsSet();
+        } catch (ParseException | RuntimeException e) {
             throw refused("it cannot be read", "a signed JWT");
-        } catch (BadJOSEException | JOSEException e) {
-            // The library tells what is wrong with claims and keys, and nothing of the token itself.
-            throw refused(String.valueOf(e.getMessage()), "a valid one of the issuer that access.jwt-issuer names");
         }
+        if (!(parsed instanceof SignedJWT signed)) {
+            throw refused("Unsecured and encrypted JWTs are not accepted", "a signed JWT");
+        }
+        return check(signed, claims, now);
+    }
+
+    /** Several providers may share an issuer name, as Kubernetes clusters do by default. The key then decides. */
+    private Verified check(SignedJWT token, JWTClaimsSet claims, AccessTable now) {
+        StoreException failure = null;
+        StoreException badClaims = null;
+        StoreException notReady = null;
+        for (Issuer issuer :
+                issuers.stream().filter(each -> each.isNamedBy(claims)).toList()) {
+            long keyChanges = issuer.keys().changes();
+            try {
+                issuer.verify(token, claims);
+            } catch (BadJWTException e) {
+                badClaims = refused(String.valueOf(e.getMessage()), "a current token with this cluster's audience");
+                continue;
+            } catch (BadJOSEException | JOSEException e) {
+                failure = refused(
+                        String.valueOf(e.getMessage()), "a JWT that its issuer signed with RSA, ECDSA or EdDSA");
+                continue;
+            } catch (StoreException e) {
+                notReady = e;
+                continue;
+            }
+            return new Verified(identity(issuer, claims, now), issuer.keys(), keyChanges);
+        }
+        for (StoreException mostHelpful : new StoreException[] {badClaims, notReady, failure}) {
+            if (mostHelpful != null) {
+                throw mostHelpful;
+            }
+        }
+        throw refused(
+                claims.getIssuer() == null
+                        ? "it has no issuer, and the subject " + PrintableText.of(String.valueOf(claims.getSubject()))
+                        : "it has the issuer " + PrintableText.of(claims.getIssuer()),
+                "an issuer or SPIFFE trust domain of access.providers, or access.jwt-issuer");
+    }
+
+    private static Identity identity(Issuer issuer, JWTClaimsSet verified, AccessTable now) {
+        boolean local = issuer.provider().localUsers();
+        Map<String, Object> all = new HashMap<>(verified.getClaims());
+        if (!local && String.valueOf(all.get("email_verified")).equals("false")) {
+            // The caller may have typed in any address.
+            all.remove("email");
+        }
+        Claims claims = new Claims(all);
+        if (!(claims.find(issuer.subjectClaim()) instanceof String subject)) {
+            throw refused(
+                    "the claim " + issuer.subjectClaim() + " is missing, unverified or not a string",
+                    "the caller's name");
+        }
+        long expiresAtMs = verified.getExpirationTime().toInstant().toEpochMilli() + Issuer.LEEWAY_SECONDS * 1_000L;
+        if (!local) {
+            return RoleMapping.identity(issuer.provider(), subject, claims, now, expiresAtMs);
+        }
+        if (!now.users().containsKey(subject)) {
+            throw refused(
+                    "it names the user " + PrintableText.of(subject),
+                    "a user that exists, or a provider with rules in access.providers");
+        }
+        return new Identity(subject, 0, expiresAtMs);
     }
 
     private static StoreException refused(String what, String expected) {

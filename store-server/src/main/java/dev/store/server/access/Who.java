@@ -1,6 +1,7 @@
 package dev.store.server.access;
 
 import dev.store.api.error.StoreException;
+import dev.store.api.text.PrintableText;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.CheckAccessRequest;
@@ -43,25 +44,27 @@ final class Who {
     WhoAmIResponse answer(Caller caller, WhoAmIRequest request) {
         AccessTable table = gate.table();
         String principal = name(caller);
-        Credential proof = table.credentials().get(caller.credential());
+        Credential stored = table.credentials().get(caller.credential());
         return WhoAmIResponse.newBuilder()
                 .setHeader(headers.now())
                 .setPrincipal(principal)
-                .addAllRoles(table.rolesOf(principal))
-                .addAllGrants(table.rights(principal).grants().stream()
+                .addAllRoles(table.rolesOf(caller))
+                .addAllGrants(table.rights(caller).grants().stream()
                         .map(HeldGrant::grant)
                         .toList())
-                .setExpiresAtMs(proof == null ? 0 : proof.expiresAtMs())
+                .setExpiresAtMs(stored == null ? caller.proof().expiresAtMs() : stored.expiresAtMs())
                 .setMode(table.mode())
                 .build();
     }
 
     CheckAccessResponse answer(Caller caller, CheckAccessRequest request) {
         AccessTable table = gate.table();
-        String principal = isSelf(caller, request.getPrincipal()) ? name(caller) : request.getPrincipal();
-        demandKnown(table, principal);
+        boolean self = isSelf(caller, request.getPrincipal());
+        if (!self) {
+            demandKnown(table, request.getPrincipal());
+        }
         Demand demand = demand(caller, request);
-        Rights rights = table.rights(principal);
+        Rights rights = self ? table.rights(caller) : table.rights(request.getPrincipal());
         CheckAccessResponse.Builder answer = CheckAccessResponse.newBuilder().setHeader(headers.now());
         List<HeldGrant> deciding = rights.deciding(demand);
         if (deciding.isEmpty()) {
@@ -101,6 +104,12 @@ final class Who {
 
     /** Who proves nothing needs no record. */
     private static void demandKnown(AccessTable table, String principal) {
+        if (principal.startsWith(AccessTable.PROVIDER_PREFIX)) {
+            throw AccountRules.invalid(
+                    "principal",
+                    PrintableText.of(principal),
+                    "a user or a token; the roles of a provider's identity depend on its credential, so it must ask for itself");
+        }
         if (principal.startsWith(AccessTable.TOKEN_PREFIX)) {
             String token = principal.substring(AccessTable.TOKEN_PREFIX.length());
             if (!table.tokens().containsKey(token)) {

@@ -19,9 +19,32 @@ public final class AccountRules {
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._@+-]{1," + Limits.ACCESS_NAME_CHARACTERS + "}");
     private static final Pattern NAMESPACE = Pattern.compile("\\*|[a-z0-9-]{1," + Limits.NAME_CHARACTERS + "}\\*?");
 
+    private static final Pattern USER = Pattern.compile("[a-zA-Z0-9._@+:|/=-]{1," + Limits.USER_NAME_CHARACTERS + "}");
+
+    /** A user with such a name would be taken for a member's job, a service token or a provider's identity. */
+    private static final List<String> RESERVED =
+            List.of(AccessTable.SYSTEM_PREFIX, AccessTable.TOKEN_PREFIX, AccessTable.PROVIDER_PREFIX);
+
     private AccountRules() {}
 
-    /** A name of a user, role or token. */
+    /** Validates the name of a user, which may be the subject of a JWT or a URI in a certificate. */
+    static void userName(String name) {
+        if (!USER.matcher(name).matches()) {
+            throw invalid(
+                    "user",
+                    PrintableText.of(name),
+                    "1 to " + Limits.USER_NAME_CHARACTERS + " characters of a-z, A-Z, 0-9 and . _ - @ + : | / =");
+        }
+        if (RESERVED.stream().anyMatch(name::startsWith)) {
+            throw invalid(
+                    "user",
+                    PrintableText.of(name),
+                    "a name that begins with none of " + String.join(" ", RESERVED)
+                            + "; a Kubernetes service account needs no user, but a rule in access.providers");
+        }
+    }
+
+    /** Validates the name of a role or token. */
     public static String name(String what, String name) {
         if (!NAME.matcher(name).matches()) {
             throw invalid(

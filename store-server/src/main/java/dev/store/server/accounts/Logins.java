@@ -89,7 +89,7 @@ public final class Logins {
 
     /** Gives the hash of the password, if it is the right one. */
     private CompletableFuture<String> proved(String address, String user, String password) {
-        if (user.length() > Limits.ACCESS_NAME_CHARACTERS || password.length() > Limits.PASSWORD_BYTES_MAX) {
+        if (user.length() > Limits.USER_NAME_CHARACTERS || password.length() > Limits.PASSWORD_BYTES_MAX) {
             // Nobody has them; and what is remembered of who tries must be small.
             throw wrong();
         }

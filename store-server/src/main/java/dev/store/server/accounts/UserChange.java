@@ -25,7 +25,7 @@ public record UserChange(
         implements Consumer<AccountDraft> {
 
     public UserChange {
-        AccountRules.name("user", name);
+        AccountRules.userName(name);
         addRoles = List.copyOf(addRoles);
         removeRoles = List.copyOf(removeRoles);
     }

@@ -1,30 +1,30 @@
 package dev.store.server.edge;
 
+import dev.store.api.text.PrintableText;
 import dev.store.server.tls.NodeTls;
+import dev.store.server.tls.PeerCertificate;
 import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.ServerTransportFilter;
 import io.netty.channel.Channel;
-import io.netty.handler.ssl.SslHandler;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** Notes for each connection whom its caller's certificate vouches for, once for all its calls. */
+/** Reads the names in the client certificate of a connection, once for all its calls. */
 public final class CertificateName extends ServerTransportFilter {
-    /** On the connection of a caller who has shown a certificate of a CA that this node trusts. */
+    /** The encoded {@link ClientCertificate} of a connection, if the client presented one. */
     public static final Attributes.Key<String> KEY = Attributes.Key.create("store-certificate");
 
-    /** The same for whom a part of this process makes a call; believed of nobody else. Names may hold any letters. */
+    /** The same for an in-process call of a protocol adapter. Ignored on calls from the network. */
     public static final Metadata.Key<String> HEADER =
             Metadata.Key.of("store-certificate-bin", new Metadata.BinaryMarshaller<String>() {
                 @Override
@@ -40,7 +40,10 @@ public final class CertificateName extends ServerTransportFilter {
 
     private static final int MAIL = 1;
     private static final int DNS = 2;
-    private static final int MAX_CHARACTERS = 256;
+    private static final int URI = 6;
+    private static final int MAX_CHARACTERS = 512;
+    private static final int MAX_NAME_CHARACTERS = 256;
+    private static final int MAX_NAMES = 16;
 
     private final Function<Attributes, @Nullable Channel> connections;
 
@@ -56,35 +59,53 @@ public final class CertificateName extends ServerTransportFilter {
         return name == null ? transport : transport.toBuilder().set(KEY, name).build();
     }
 
-    /** Whom the certificate of a connection's far end vouches for; null if it has shown none. */
+    /** The encoded {@link ClientCertificate} of a connection; null if the client presented none. */
     public static @Nullable String of(Channel connection) {
-        SslHandler tls = connection.pipeline().get(SslHandler.class);
-        return tls == null || !NodeTls.knowsCaller(connection)
-                ? null
-                : of(tls.engine().getSession());
-    }
-
-    /** Whom the certificate of a session's far end vouches for; null if it has shown none. */
-    private static @Nullable String of(SSLSession session) {
-        try {
-            return session.getPeerCertificates()[0] instanceof X509Certificate shown ? of(shown) : null;
-        } catch (SSLPeerUnverifiedException e) {
+        PeerCertificate peer = NodeTls.clientCertificate(connection);
+        if (peer == null) {
             return null;
         }
+        X509Certificate leaf = peer.certificate();
+        List<String> names = userNames(leaf);
+        String spiffeId = spiffeId(leaf);
+        String shown = spiffeId.isEmpty() && !names.isEmpty() ? names.get(0) : spiffeId;
+        return new ClientCertificate(
+                        shown.isEmpty() ? "without a usable name" : PrintableText.of(shown),
+                        peer.ofCluster() ? names : List.of(),
+                        spiffeId,
+                        peer.providers(),
+                        leaf.getNotAfter().toInstant().toEpochMilli())
+                .encode();
     }
 
-    /** The common name of a certificate's subject, else its first e-mail address or host name; null if there is none. */
-    static @Nullable String of(X509Certificate certificate) {
-        String name = commonName(certificate);
-        if (name == null) {
-            name = alternativeName(certificate);
-        }
-        return name == null
-                        || name.isBlank()
-                        || name.length() > MAX_CHARACTERS
-                        || name.chars().anyMatch(Character::isISOControl)
-                ? null
-                : name;
+    /**
+     * The users that a certificate may stand for: its common name, or without one its first e-mail address or DNS name, and then all
+     * its e-mail addresses and URIs. Further DNS names do not count, because they say which servers the certificate may be used for.
+     */
+    static List<String> userNames(X509Certificate certificate) {
+        String common = commonName(certificate);
+        Stream<String> first = common == null
+                ? alternativeNames(certificate, MAIL, DNS).stream().limit(1)
+                : Stream.of(common);
+        return Stream.concat(first, alternativeNames(certificate, MAIL, URI).stream())
+                .filter(name -> isUsable(name, MAX_NAME_CHARACTERS))
+                .distinct()
+                .limit(MAX_NAMES)
+                .toList();
+    }
+
+    /** The SPIFFE ID of an X.509 SVID, which is no CA and has exactly one URI; otherwise empty. */
+    static String spiffeId(X509Certificate certificate) {
+        List<String> uris = alternativeNames(certificate, URI);
+        boolean svid = uris.size() == 1
+                && uris.get(0).startsWith("spiffe://")
+                && isUsable(uris.get(0), MAX_CHARACTERS)
+                && certificate.getBasicConstraints() < 0;
+        return svid ? uris.get(0) : "";
+    }
+
+    private static boolean isUsable(String name, int maxCharacters) {
+        return !name.isBlank() && name.length() <= maxCharacters && name.chars().noneMatch(Character::isISOControl);
     }
 
     private static @Nullable String commonName(X509Certificate certificate) {
@@ -103,19 +124,17 @@ public final class CertificateName extends ServerTransportFilter {
         }
     }
 
-    private static @Nullable String alternativeName(X509Certificate certificate) {
+    private static List<String> alternativeNames(X509Certificate certificate, Integer... types) {
         try {
             Collection<List<?>> names = certificate.getSubjectAlternativeNames();
             return names == null
-                    ? null
+                    ? List.of()
                     : names.stream()
-                            .filter(name ->
-                                    name.get(0).equals(MAIL) || name.get(0).equals(DNS))
+                            .filter(name -> List.of(types).contains((Integer) name.get(0)))
                             .map(name -> (String) name.get(1))
-                            .findFirst()
-                            .orElse(null);
+                            .toList();
         } catch (CertificateParsingException e) {
-            return null;
+            return List.of();
         }
     }
 }

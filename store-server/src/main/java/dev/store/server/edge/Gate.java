@@ -2,14 +2,12 @@ package dev.store.server.edge;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.raft.access.AccessTable;
-import dev.store.raft.access.Credential;
 import dev.store.raft.access.Demand;
 import dev.store.raft.access.Rights;
 import io.grpc.Metadata;
@@ -47,16 +45,21 @@ public final class Gate {
     private final Supplier<AccessTable> access;
     private final Supplier<CompletableFuture<?>> catchUp;
     private final LongSupplier clockMs;
-    private final List<Verifier> verifiers = new CopyOnWriteArrayList<>();
+    private final Authenticator authenticator;
     private final List<Observer> observers = new CopyOnWriteArrayList<>();
     private volatile @Nullable Recorder recorder;
 
-    /** Knows tokens that are not stored here, such as those of another issuer. */
+    /** Authenticates the credentials of identity providers, which are not stored in the cluster. */
     @FunctionalInterface
     public interface Verifier {
-        /** Who the token says it is; null if it is none of its tokens. Fails with {@code UNAUTHENTICATED} if it is not valid. */
+        /** The identity of a token; null if it is not a provider's. Fails with {@code UNAUTHENTICATED} if it is not valid. */
         @Nullable
         Identity verify(String token);
+
+        /** The identity of a client certificate; null if it is not a provider's. */
+        default @Nullable Identity verifyCertificate(ClientCertificate certificate) {
+            return null;
+        }
     }
 
     /** Is told of calls that were refused, or would have been. */
@@ -94,6 +97,7 @@ public final class Gate {
         this.access = access;
         this.catchUp = catchUp;
         this.clockMs = clockMs;
+        this.authenticator = new Authenticator(access, clockMs);
     }
 
     /** The gate of a member. */
@@ -125,7 +129,7 @@ public final class Gate {
 
     /** Has tokens of others known. */
     public void add(Verifier verifier) {
-        verifiers.add(verifier);
+        authenticator.add(verifier);
     }
 
     /** Has somebody told of refusals. */
@@ -136,6 +140,14 @@ public final class Gate {
     /** Has somebody write down what is done. */
     public void record(Recorder by) {
         recorder = by;
+    }
+
+    /** Audits an administrative act of a member's job, which no client call records. */
+    public void recordAct(Caller job, String method, Message request, long revision) {
+        Recorder by = recorder;
+        if (by != null) {
+            by.done(job, Rule.Noted.AS_ACT, method, request, revision);
+        }
     }
 
     /** Who writes down requests under a rule; null if nobody does. */
@@ -228,7 +240,7 @@ public final class Gate {
     /**
      * Who makes a call.
      *
-     * @param certificate name that a certificate vouches for; null without one
+     * @param certificate the encoded {@link ClientCertificate}; null without one
      * @param from the caller before authentication, for reporting an invalid credential in {@code observe} mode
      * @throws StoreException {@code UNAUTHENTICATED} if access control is enforced and the credential is not valid
      */
@@ -238,7 +250,9 @@ public final class Gate {
             return Identity.ANONYMOUS;
         }
         try {
-            return token == null ? user(String.valueOf(certificate)) : holder(token);
+            return token == null
+                    ? authenticator.certificate(ClientCertificate.decode(String.valueOf(certificate)))
+                    : authenticator.token(token);
         } catch (StoreException e) {
             deny(table(), from, method, e);
             return Identity.ANONYMOUS;
@@ -271,7 +285,7 @@ public final class Gate {
      * Completes with who asks for something that is no call of a gRPC service, if he may do it.
      *
      * @param headers say who it is
-     * @param certificate name that a certificate vouches for; null without one
+     * @param certificate the encoded {@link ClientCertificate}; null without one
      * @param from makes the caller of who that is
      * @param what names it, for who is told of refusals
      */
@@ -324,29 +338,6 @@ public final class Gate {
         return bearer.regionMatches(true, 0, BEARER, 0, BEARER.length())
                 ? bearer.substring(BEARER.length()).strip()
                 : bearer.strip();
-    }
-
-    private Identity holder(String token) {
-        Credential known = table().credentials().find(hash(token));
-        if (known != null && !known.isExpired(clockMs.getAsLong())) {
-            return new Identity(known.principal(), known.id(), 0);
-        }
-        for (Verifier verifier : verifiers) {
-            Identity identity = verifier.verify(token);
-            if (identity != null) {
-                return identity;
-            }
-        }
-        throw new StoreException(
-                ErrorCode.UNAUTHENTICATED,
-                known == null
-                        ? "the token is not known (expected: one that was not revoked; log in again)"
-                        : "the token has expired (expected: a valid one; log in again)");
-    }
-
-    /** A certificate may also only open the connection, for who then logs in. */
-    private Identity user(String name) {
-        return table().users().containsKey(name) ? new Identity(name, 0, 0) : Identity.ANONYMOUS;
     }
 
     /** The hash by which a token is known. */

@@ -11,9 +11,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
-import java.security.cert.X509Certificate;
 import java.util.function.Function;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /** Lets nobody make the calls of members who speaks TLS and does not show the certificate of one. */
@@ -43,12 +41,7 @@ final class MemberCertificates extends ServerTransportFilter implements ServerIn
             // Members of before, who are let in until nobody is without encryption.
             return tls.takesPlain();
         }
-        try {
-            return encryption.engine().getSession().getPeerCertificates()[0] instanceof X509Certificate shown
-                    && tls.isMember(shown);
-        } catch (SSLPeerUnverifiedException e) {
-            return false;
-        }
+        return tls.isMember(encryption.engine().getSession());
     }
 
     @Override

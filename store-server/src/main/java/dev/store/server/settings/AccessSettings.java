@@ -1,48 +1,105 @@
 package dev.store.server.settings;
 
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Tokens of another issuer, by which users of this cluster may prove who they are.
+ * The external identity providers that authenticate callers.
  *
- * @param jwtIssuer who issues them; empty if there is nobody
- * @param jwtAudience whom they must be made for
- * @param jwtKeys file or URL of the issuer's public keys
- * @param jwtUser claim that names the user
+ * @param jwtIssuer a single issuer whose JWTs name stored users; empty for none
+ * @param jwtAudience the audience that its JWTs must have
+ * @param jwtKeys file or URL of its public keys
+ * @param jwtUser the claim that names the user
+ * @param providers those of the file {@code access.providers}
  */
-public record AccessSettings(String jwtIssuer, String jwtAudience, String jwtKeys, String jwtUser) {
+public record AccessSettings(
+        String jwtIssuer, String jwtAudience, String jwtKeys, String jwtUser, List<IdentityProvider> providers) {
     static final Section SECTION = new Section("access");
     private static final Kind<String> TEXT = Kind.text("\\P{Cntrl}{0,1000}", "at most 1000 characters on one line");
+    private static final Setting<Optional<Path>> PROVIDERS = SECTION.setting(
+            "providers",
+            Kind.optional(Kind.FILE),
+            "",
+            "YAML file with identity providers (OIDC, Kubernetes, SPIFFE) and the rules that give their callers roles. It is"
+                    + " read at start. Default: none.");
     private static final Setting<String> JWT_ISSUER = SECTION.setting(
             "jwt-issuer",
             TEXT,
             "",
-            "Issuer whose JWTs prove who somebody is, as their claim iss names it. Empty: nobody's do.");
+            "The iss claim of an issuer whose JWTs authenticate stored users. Empty: none. For several issuers, a private"
+                    + " CA or role mapping, use access.providers.");
     private static final Setting<String> JWT_AUDIENCE = SECTION.setting(
             "jwt-audience",
             TEXT,
             "",
-            "What the claim aud of such a JWT must name, so that one for another system is refused. Needed with"
-                    + " access.jwt-issuer.");
+            "The value that the aud claim of these JWTs must contain. Required with access.jwt-issuer.");
     private static final Setting<String> JWT_KEYS = SECTION.setting(
             "jwt-keys",
             TEXT,
             "",
-            "File or http(s):// URL with the public keys of the issuer, as a JWKS; it is read again now and then. Needed"
+            "File or http(s):// URL with the issuer's public keys, as a JWKS. It is reloaded every five minutes. Required"
                     + " with access.jwt-issuer.");
     private static final Setting<String> JWT_USER = SECTION.setting(
             "jwt-user",
             Kind.text("[^\\p{Cntrl}\\s]{1,200}", "the name of a claim"),
             "sub",
-            "Claim of a JWT that names the user, who must exist here.");
+            "The claim that names the user, who must exist. Dots separate the levels of a nested claim.");
+
+    /** A single issuer whose JWTs name stored users. */
+    public AccessSettings(String jwtIssuer, String jwtAudience, String jwtKeys, String jwtUser) {
+        this(jwtIssuer, jwtAudience, jwtKeys, jwtUser, List.of());
+    }
 
     AccessSettings(Values values) {
-        this(values.get(JWT_ISSUER), values.get(JWT_AUDIENCE), values.get(JWT_KEYS), values.get(JWT_USER));
+        this(
+                values.get(JWT_ISSUER),
+                values.get(JWT_AUDIENCE),
+                values.get(JWT_KEYS),
+                values.get(JWT_USER),
+                providers(values));
         Stream.of(JWT_AUDIENCE, JWT_KEYS)
                 .forEach(setting -> values.check(
                         jwtIssuer.isEmpty() || !values.text(setting).isEmpty(),
                         setting,
                         "nothing",
                         "a value together with access.jwt-issuer"));
+        values.check(
+                svidAuthorities().isEmpty() || TlsSettings.asksForClientCertificates(values),
+                PROVIDERS,
+                "has svid-ca",
+                "tls.mode other than off, and tls.client-certificates other than none");
+    }
+
+    private static List<IdentityProvider> providers(Values values) {
+        Optional<Path> file = values.get(PROVIDERS);
+        try {
+            return file.map(ProvidersFile::read).orElse(List.of());
+        } catch (YamlFields.Invalid e) {
+            values.check(false, PROVIDERS, file.orElseThrow() + ": " + e.getMessage(), e.expected());
+            return List.of();
+        }
+    }
+
+    /** The providers of the file, followed by the one that the {@code access.jwt-*} settings describe. */
+    public List<IdentityProvider> allProviders() {
+        List<IdentityProvider> all = new ArrayList<>(providers);
+        if (!jwtIssuer.isEmpty()) {
+            IdentityProvider.Jwt jwt = new IdentityProvider.Jwt(
+                    jwtIssuer, List.of(jwtAudience), IdentityProvider.Keys.at(jwtKeys), jwtUser);
+            all.add(new IdentityProvider(JWT_ISSUER.name(), "", Optional.of(jwt), Optional.empty(), true, List.of()));
+        }
+        return all;
+    }
+
+    /** The CA files for X.509 SVIDs, by provider name. */
+    public Map<String, Path> svidAuthorities() {
+        Map<String, Path> files = new TreeMap<>();
+        providers.forEach(provider -> provider.svidCa().ifPresent(file -> files.put(provider.name(), file)));
+        return files;
     }
 }

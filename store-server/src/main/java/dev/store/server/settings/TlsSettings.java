@@ -103,6 +103,12 @@ public record TlsSettings(
         }
     }
 
+    /** Whether a client can authenticate with a certificate. */
+    static boolean asksForClientCertificates(Values values) {
+        return !values.text(MODE).equalsIgnoreCase("off")
+                && !values.text(CLIENT_CERTIFICATES).equalsIgnoreCase("none");
+    }
+
     private void checkFile(Values values, Setting<Optional<Path>> setting) {
         values.check(
                 values.get(setting).isPresent(),

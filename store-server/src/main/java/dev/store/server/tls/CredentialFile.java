@@ -1,34 +1,23 @@
 package dev.store.server.tls;
 
-import com.google.protobuf.ByteString;
+import dev.store.api.tls.PemFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** What a file of certificates, keys or revocations held when it was read. */
 final class CredentialFile {
     private static final int MAX_BYTES = 16 << 20;
-    private static final Pattern BLOCK =
-            Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----(.*?)-----END \\1-----", Pattern.DOTALL);
 
     private final String setting;
     private final Path path;
     private final byte[] bytes;
-
-    /**
-     * One part of a PEM file.
-     *
-     * @param label what it holds
-     */
-    record Block(String label, ByteString der) {}
 
     private CredentialFile(String setting, Path path, byte[] bytes) {
         this.setting = setting;
@@ -60,30 +49,22 @@ final class CredentialFile {
     }
 
     /** Whether it holds the same as another. */
-    boolean sameAs(CredentialFile other) {
-        return Arrays.equals(bytes, other.bytes);
+    boolean sameAs(@Nullable CredentialFile other) {
+        return other != null && Arrays.equals(bytes, other.bytes);
     }
 
-    /** The parts of a PEM file, in order; text around them is left out. */
-    List<Block> blocks() {
-        List<Block> blocks = new ArrayList<>();
-        Matcher found = BLOCK.matcher(new String(bytes, StandardCharsets.ISO_8859_1));
-        while (found.find()) {
-            String label = found.group(1);
-            String body = found.group(2);
-            // Old forms of encrypted keys have headers, and no Base64 then.
-            if (body.contains("ENCRYPTED")) {
-                label = "ENCRYPTED PRIVATE KEY";
-                body = "";
-            }
-            try {
-                blocks.add(new Block(
-                        label, ByteString.copyFrom(Base64.getMimeDecoder().decode(body))));
-            } catch (IllegalArgumentException e) {
-                throw wrong("is damaged: " + e.getMessage(), "Base64 between its lines with BEGIN and END");
-            }
-        }
-        return blocks;
+    /** The certificates of a PEM file, in order; at least one. */
+    List<X509Certificate> certificates() {
+        return PemFile.parse(bytes, this::wrong).certificates();
+    }
+
+    /**
+     * The private key of a PEM file, which must be that of a certificate.
+     *
+     * @param source names the certificate in error messages
+     */
+    PrivateKey key(X509Certificate certificate, String source) {
+        return PemFile.parse(bytes, this::wrong).key(certificate, source);
     }
 
     /** Says to people what is wrong with this file. */

@@ -1,28 +1,20 @@
 package dev.store.server.tls;
 
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.CRLException;
-import java.security.cert.CertPathValidator;
-import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
-import java.security.cert.PKIXParameters;
-import java.security.cert.TrustAnchor;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,15 +22,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param chain its certificate, and those between it and its CA
  * @param key the private key of that certificate
- * @param authorities CAs that are believed
- * @param trust believes the certificates of these CAs
+ * @param authorities the CAs of members and of clients that are stored users
+ * @param providers the CAs of identity providers, by provider name; trusted only for that provider's clients
  * @param revocations lists of certificates that are believed no more
  */
 record Credentials(
         List<X509Certificate> chain,
         PrivateKey key,
-        List<X509Certificate> authorities,
-        X509ExtendedTrustManager trust,
+        Authorities authorities,
+        Map<String, Authorities> providers,
         List<X509CRL> revocations) {
 
     private static final String ANY_USE = "2.5.29.37.0";
@@ -52,19 +44,17 @@ record Credentials(
      * @throws TlsException if a file cannot be used, or does not fit the others
      */
     static Credentials of(CredentialFiles files, String name, Instant now) {
-        List<X509Certificate> chain = certificates(files.certificate());
+        List<X509Certificate> chain = files.certificate().certificates();
         X509Certificate own = chain.get(0);
         checkUse(files.certificate(), own, name, now);
-        PrivateKey key = PrivateKeys.read(files.key(), own.getPublicKey());
-        List<X509Certificate> authorities = certificates(files.authorities());
-        for (X509Certificate authority : authorities) {
-            if (authority.getBasicConstraints() < 0) {
-                throw files.authorities()
-                        .wrong("holds the certificate of " + subject(authority) + ", which is no CA", "CAs only");
-            }
-        }
-        Credentials credentials = new Credentials(
-                chain, key, authorities, trust(authorities), revocations(files.revocations(), authorities));
+        PrivateKey key = files.key().key(own, "tls.certificate");
+        Authorities authorities = Authorities.read(files.authorities());
+        Map<String, Authorities> providers = new TreeMap<>();
+        files.providers().forEach((provider, file) -> providers.put(provider, Authorities.read(file)));
+        List<X509Certificate> issuers = new ArrayList<>(authorities.certificates());
+        providers.values().forEach(each -> issuers.addAll(each.certificates()));
+        Credentials credentials =
+                new Credentials(chain, key, authorities, providers, revocations(files.revocations(), issuers));
         credentials.checkOwn(files);
         return credentials;
     }
@@ -72,11 +62,14 @@ record Credentials(
     private static void checkUse(CredentialFile file, X509Certificate own, String name, Instant now) {
         Instant from = own.getNotBefore().toInstant();
         Instant until = own.getNotAfter().toInstant();
+        // These texts must not contain the current time: a problem is reported once two reloads in a row find the same
+        // text.
         if (now.isAfter(until)) {
-            throw file.wrong("has expired at " + until, "a renewed one; it is " + now + " here");
+            throw file.wrong("has expired at " + until, "a renewed one");
         }
         if (now.isBefore(from)) {
-            throw file.wrong("is valid from " + from + " on", "a clock that is right; it is " + now + " here");
+            throw file.wrong(
+                    "is valid from " + from + " on", "a clock that is right, or a certificate that is valid now");
         }
         List<String> uses;
         try {
@@ -102,7 +95,7 @@ record Credentials(
             throw files.certificate().wrong("is revoked by tls.revocations", "another one");
         }
         try {
-            trust.checkServerTrusted(chain.toArray(new X509Certificate[0]), "UNKNOWN");
+            authorities.trust().checkServerTrusted(chain.toArray(new X509Certificate[0]), "UNKNOWN");
         } catch (CertificateException e) {
             throw files.certificate()
                     .wrong(
@@ -111,7 +104,7 @@ record Credentials(
                                             .getIssuerX500Principal()
                                             .getName()) + ", which is none of tls.authorities",
                             "a certificate of one of "
-                                    + authorities.stream()
+                                    + authorities.certificates().stream()
                                             .map(Credentials::subject)
                                             .toList() + ", with those between them");
         }
@@ -131,33 +124,33 @@ record Credentials(
         if (isRevoked(chain)) {
             return "is revoked";
         }
-        return isVouchedFor(chain) ? null : "was issued by none of tls.authorities";
+        return everyAuthority().anyMatch(each -> each.signed(chain)) ? null : "was issued by none of tls.authorities";
     }
 
-    private boolean isVouchedFor(List<X509Certificate> chain) {
-        List<X509Certificate> below =
-                chain.stream().takeWhile(shown -> !authorities.contains(shown)).toList();
-        try {
-            PKIXParameters parameters = new PKIXParameters(authorities.stream()
-                    .map(authority -> new TrustAnchor(authority, null))
-                    .collect(Collectors.toSet()));
-            parameters.setRevocationEnabled(false);
-            below.stream()
-                    .map(X509Certificate::getNotBefore)
-                    .max(Comparator.naturalOrder())
-                    .ifPresent(parameters::setDate);
-            CertPathValidator.getInstance("PKIX").validate(factory().generateCertPath(below), parameters);
-            return true;
-        } catch (CertPathValidatorException | CertificateException e) {
-            return false;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JDK cannot check certificates", e);
-        }
+    /** The same for the certificate of a member, which the CA of an identity provider cannot sign. */
+    boolean trustsMember(List<X509Certificate> chain) {
+        return !isRevoked(chain) && authorities.signed(chain);
+    }
+
+    /** The CAs of the cluster, then those of each identity provider. */
+    Stream<Authorities> everyAuthority() {
+        return Stream.concat(Stream.of(authorities), providers.values().stream());
+    }
+
+    /** Finds out which CAs signed a chain that a handshake has accepted. */
+    PeerCertificate describe(List<X509Certificate> chain) {
+        return new PeerCertificate(
+                chain.get(0),
+                authorities.signed(chain),
+                providers.entrySet().stream()
+                        .filter(provider -> provider.getValue().signed(chain))
+                        .map(Map.Entry::getKey)
+                        .toList());
     }
 
     /** All certificates that other things depend on. */
     Stream<X509Certificate> all() {
-        return Stream.concat(chain.stream(), authorities.stream());
+        return Stream.concat(chain.stream(), authorities.certificates().stream());
     }
 
     /** Whom a certificate is about, on one line. */
@@ -166,46 +159,8 @@ record Credentials(
     }
 
     /** Names may hold anything. */
-    private static String escaped(String name) {
+    static String escaped(String name) {
         return name.replaceAll("\\p{C}", "?");
-    }
-
-    static List<X509Certificate> certificates(CredentialFile file) {
-        List<X509Certificate> certificates = file.blocks().stream()
-                .filter(block -> block.label().equals("CERTIFICATE"))
-                .map(block -> {
-                    try {
-                        return (X509Certificate)
-                                factory().generateCertificate(block.der().newInput());
-                    } catch (CertificateException e) {
-                        throw file.wrong("is damaged: " + e.getMessage(), "certificates");
-                    }
-                })
-                .toList();
-        if (certificates.isEmpty()) {
-            throw file.wrong("holds no certificate", "a PEM file with -----BEGIN CERTIFICATE-----");
-        }
-        return certificates;
-    }
-
-    private static X509ExtendedTrustManager trust(List<X509Certificate> authorities) {
-        try {
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (int i = 0; i < authorities.size(); i++) {
-                store.setCertificateEntry("ca-" + i, authorities.get(i));
-            }
-            TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-            factory.init(store);
-            for (TrustManager manager : factory.getTrustManagers()) {
-                if (manager instanceof X509ExtendedTrustManager trust) {
-                    return trust;
-                }
-            }
-        } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("this JDK cannot check certificates", e);
-        }
-        throw new IllegalStateException("this JDK cannot check certificates");
     }
 
     private static List<X509CRL> revocations(@Nullable CredentialFile file, List<X509Certificate> authorities) {

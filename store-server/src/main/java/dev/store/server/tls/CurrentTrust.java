@@ -5,6 +5,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
@@ -30,11 +31,6 @@ final class CurrentTrust extends X509ExtendedTrustManager {
         this.dialed = dialed;
     }
 
-    /** Whether a certificate is one of a member. */
-    boolean isMember(X509Certificate certificate) {
-        return members != null && members.fit(certificate);
-    }
-
     private void checkMore(Credentials now, X509Certificate[] chain) throws CertificateException {
         if (now.isRevoked(List.of(chain))) {
             throw new CertificateException("the certificate of " + Credentials.subject(chain[0]) + " is revoked");
@@ -49,14 +45,14 @@ final class CurrentTrust extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
         Credentials now = credentials.get();
-        now.trust().checkClientTrusted(chain, authType);
+        trustedFor(now, chain).trust().checkClientTrusted(chain, authType);
         checkMore(now, chain);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
         Credentials now = credentials.get();
-        now.trust().checkServerTrusted(chain, authType);
+        now.authorities().trust().checkServerTrusted(chain, authType);
         checkMore(now, chain);
         dialed.answered(List.of(chain));
     }
@@ -87,6 +83,23 @@ final class CurrentTrust extends X509ExtendedTrustManager {
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return credentials.get().authorities().toArray(new X509Certificate[0]);
+        return trusted(credentials.get())
+                .flatMap(each -> each.certificates().stream())
+                .toArray(X509Certificate[]::new);
+    }
+
+    /** The CAs of identity providers count only where clients connect. */
+    private Stream<Authorities> trusted(Credentials now) {
+        return members == null ? now.everyAuthority() : Stream.of(now.authorities());
+    }
+
+    /** The CAs that signed a chain; otherwise those of the cluster, whose check then explains the failure. */
+    private Authorities trustedFor(Credentials now, X509Certificate[] chain) {
+        return now.providers().isEmpty()
+                ? now.authorities()
+                : trusted(now)
+                        .filter(each -> each.signed(List.of(chain)))
+                        .findFirst()
+                        .orElse(now.authorities());
     }
 }

@@ -31,7 +31,7 @@ final class DialedMembers {
     void check(Credentials now) {
         boolean gone;
         synchronized (this) {
-            gone = chains.removeIf(chain -> now.disbelief(chain) != null);
+            gone = chains.removeIf(chain -> !now.trustsMember(chain));
         }
         if (gone) {
             redials.forEach(Runnable::run);

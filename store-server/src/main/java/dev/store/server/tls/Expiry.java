@@ -7,8 +7,10 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Warns in time, once a day, of certificates that will expire. */
+/** Warns of certificates that expire soon and of stale revocation lists: when the files change, and then once a day. */
 final class Expiry {
     static final Duration SOON = Duration.ofDays(30);
     private static final Duration PAUSE = Duration.ofDays(1);
@@ -16,6 +18,7 @@ final class Expiry {
     private final Clock clock;
     private final Consumer<String> warnings;
     private Instant next = Instant.MIN;
+    private @Nullable Credentials checked;
 
     Expiry(Clock clock, Consumer<String> warnings) {
         this.clock = clock;
@@ -24,7 +27,8 @@ final class Expiry {
 
     void look(Credentials now) {
         Instant today = clock.instant();
-        if (!today.isBefore(next)) {
+        if (!today.isBefore(next) || !now.equals(checked)) {
+            checked = now;
             next = today.plus(PAUSE);
             soon(now).forEach(warnings);
         }
@@ -33,19 +37,35 @@ final class Expiry {
     /** What expires soon, or has. */
     List<String> soon(Credentials now) {
         Instant today = clock.instant();
-        return now.all()
+        Stream<String> certificates = now.all()
                 .filter(certificate -> end(certificate).isBefore(today.plus(SOON)))
                 .distinct()
-                .map(certificate -> warning(certificate, today))
-                .toList();
+                .map(certificate -> warning(certificate, today, files(now, certificate)));
+        Stream<String> lists = now.revocations().stream()
+                .filter(list -> list.getNextUpdate() != null
+                        && list.getNextUpdate().toInstant().isBefore(today))
+                .map(list -> "the revocation list of "
+                        + Credentials.escaped(list.getIssuerX500Principal().getName())
+                        + " is stale: its next update was due at "
+                        + list.getNextUpdate().toInstant()
+                        + " (expected: a current one in the file of tls.revocations; the stale one still applies)");
+        return Stream.concat(certificates, lists).toList();
     }
 
-    private static String warning(X509Certificate certificate, Instant today) {
+    private static String files(Credentials now, X509Certificate certificate) {
+        if (!now.chain().contains(certificate)) {
+            return "tls.authorities";
+        }
+        return now.authorities().certificates().contains(certificate)
+                ? "tls.certificate and tls.authorities"
+                : "tls.certificate";
+    }
+
+    private static String warning(X509Certificate certificate, Instant today, String files) {
         long days = Duration.between(today, end(certificate)).toDays();
         return "certificate of " + Credentials.subject(certificate)
                 + (end(certificate).isBefore(today) ? " has expired" : " expires in " + days + " days")
-                + ": " + end(certificate) + " (expected: a renewed one in the file of tls."
-                + (certificate.getBasicConstraints() < 0 ? "certificate" : "authorities") + ")";
+                + ": " + end(certificate) + " (expected: a renewed one in the file of " + files + ")";
     }
 
     /** When the first certificate ends that this node needs; a CA that has ended is only no longer needed. */

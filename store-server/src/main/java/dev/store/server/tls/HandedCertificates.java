@@ -157,7 +157,7 @@ public final class HandedCertificates implements AutoCloseable {
             try {
                 CredentialFile certificate = CredentialFile.read(SETTING, folder.resolve(name + CERTIFICATE));
                 if (name.equals(CA)) {
-                    var unused = Credentials.certificates(certificate);
+                    var unused = certificate.certificates();
                     authorities = certificate;
                 } else {
                     pairs.put(name, pair(name, certificate));
@@ -181,14 +181,14 @@ public final class HandedCertificates implements AutoCloseable {
         if (read.sameAs(state.pairs.get(name))) {
             return read;
         }
-        X509Certificate own = Credentials.certificates(certificate).get(0);
+        X509Certificate own = certificate.certificates().get(0);
         if (members.fit(own)) {
             throw certificate.wrong("is that of a member", "one that lets nobody into the cluster");
         }
         if (clock.instant().isAfter(own.getNotAfter().toInstant())) {
             throw certificate.wrong("has expired at " + own.getNotAfter().toInstant(), "a renewed one");
         }
-        var unused = PrivateKeys.read(read.key, own.getPublicKey(), certificate.toString());
+        var unused = read.key.key(own, certificate.toString());
         return read;
     }
 

@@ -14,10 +14,12 @@ import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Instant;
@@ -32,6 +34,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
@@ -45,18 +48,25 @@ import org.slf4j.LoggerFactory;
 public final class NodeTls implements MemberTls, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
 
-    /** A session that is taken up again skips the look at certificates. Connections are few and long, so nothing is lost. */
+    /**
+     * A resumed session skips the certificate check. The JDK ignores this timeout for TLS 1.2 session tickets, so {@link TlsConnections}
+     * checks the certificate of every new connection again.
+     */
     private static final int SESSION_SECONDS = 1;
 
     private static final int LOOK_SECONDS = 2;
-    private static final AttributeKey<Boolean> NOBODY = AttributeKey.valueOf("store-caller-unknown");
+
+    /** Set on connections whose client certificate authenticates the caller. */
+    private static final AttributeKey<NodeTls> SERVED_BY = AttributeKey.valueOf("store-tls");
 
     private final TlsSettings settings;
+    private final Map<String, Path> providerAuthorities;
+    private final MemberNames names;
     private final String ownName;
     private final Clock clock;
     private final AdvancedTlsX509KeyManager key = new AdvancedTlsX509KeyManager();
     private final DialedMembers dialed = new DialedMembers();
-    private final TlsConnections connections = new TlsConnections(this::credentials, System::nanoTime);
+    private final TlsConnections connections;
     private final CurrentTrust members;
     private final Expiry expiry;
     private final ThreadPoolExecutor handshakes;
@@ -66,7 +76,7 @@ public final class NodeTls implements MemberTls, AutoCloseable {
     private volatile Credentials credentials;
     private volatile Contexts contexts;
     private final AtomicLong generation = new AtomicLong();
-    // Of the thread that looks.
+    // Guarded by this.
     private CredentialFiles files;
     private @Nullable String problem;
     private volatile @Nullable String lasting;
@@ -74,13 +84,15 @@ public final class NodeTls implements MemberTls, AutoCloseable {
     /** Made anew with the certificates: none takes up the sessions of another one, whose certificates may be revoked. */
     private record Contexts(SslContext grpc, SslContext http, SslContext dialing) {}
 
-    private NodeTls(TlsSettings settings, String node, Clock clock) {
-        MemberNames names = new MemberNames(settings.memberName());
+    private NodeTls(TlsSettings settings, String node, Map<String, Path> providerAuthorities, Clock clock) {
+        this.names = new MemberNames(settings.memberName());
+        this.providerAuthorities = providerAuthorities;
+        this.connections = new TlsConnections(this::credentials, this::isMember, System::nanoTime, clock);
         this.settings = settings;
         this.ownName = names.of(node);
         this.clock = clock;
         this.expiry = new Expiry(clock, LOG::warn);
-        this.files = CredentialFiles.read(settings);
+        this.files = CredentialFiles.read(settings, providerAuthorities);
         this.credentials = Credentials.of(files, ownName, clock.instant());
         take(credentials);
         this.members = new CurrentTrust(this::credentials, names, dialed);
@@ -123,7 +135,18 @@ public final class NodeTls implements MemberTls, AutoCloseable {
      * @throws TlsException if they cannot be used
      */
     public static @Nullable NodeTls open(TlsSettings settings, String node) {
-        return settings.mode() == TlsMode.OFF ? null : new NodeTls(settings, node, Clock.systemUTC());
+        return open(settings, node, Map.of());
+    }
+
+    /**
+     * The same for a node that also accepts the client certificates of identity providers.
+     *
+     * @param providerAuthorities their CA files, by provider name
+     */
+    public static @Nullable NodeTls open(TlsSettings settings, String node, Map<String, Path> providerAuthorities) {
+        return settings.mode() == TlsMode.OFF
+                ? null
+                : new NodeTls(settings, node, providerAuthorities, Clock.systemUTC());
     }
 
     private static SslContext common(SslContextBuilder builder, CurrentTrust trust, String... protocols)
@@ -143,14 +166,15 @@ public final class NodeTls implements MemberTls, AutoCloseable {
 
     /** Has a connection of the gRPC port served with TLS if it speaks it; to be called before it is read from. */
     public void serveGrpc(Channel connection) {
-        if (settings.clientCertificates() == ClientCertificates.NONE) {
-            connection.attr(NOBODY).set(true);
+        if (settings.clientCertificates() != ClientCertificates.NONE) {
+            connection.attr(SERVED_BY).set(this);
         }
         connection.pipeline().addFirst(new PlainOrTls(contexts.grpc, this, handshakes));
     }
 
     /** The same for a connection of the HTTP port. */
     public void serveHttp(Channel connection) {
+        connection.attr(SERVED_BY).set(this);
         connection.pipeline().addFirst(new PlainOrTls(contexts.http, this, handshakes));
     }
 
@@ -159,14 +183,24 @@ public final class NodeTls implements MemberTls, AutoCloseable {
         return dials() ? contexts.dialing : null;
     }
 
-    /** Whether the certificate of a connection's far end, if it has shown one, says who calls. */
-    public static boolean knowsCaller(Channel connection) {
-        return !connection.hasAttr(NOBODY);
+    /** The certificate that authenticates the client of a connection; null if there is none. */
+    public static @Nullable PeerCertificate clientCertificate(Channel connection) {
+        NodeTls tls = connection.attr(SERVED_BY).get();
+        SslHandler handler = connection.pipeline().get(SslHandler.class);
+        if (tls == null || handler == null) {
+            return null;
+        }
+        List<X509Certificate> chain = TlsConnections.chain(handler.engine().getSession());
+        return chain.isEmpty() ? null : tls.credentials.describe(chain);
     }
 
-    /** Whether a certificate that was believed is that of a member. */
-    public boolean isMember(X509Certificate certificate) {
-        return members.isMember(certificate);
+    /** Whether the other end of a session presented the certificate of a member. */
+    public boolean isMember(SSLSession session) {
+        return isMember(TlsConnections.chain(session));
+    }
+
+    private boolean isMember(List<X509Certificate> chain) {
+        return !chain.isEmpty() && names.fit(chain.get(0)) && credentials.trustsMember(chain);
     }
 
     /** How far encryption goes. */
@@ -206,10 +240,10 @@ public final class NodeTls implements MemberTls, AutoCloseable {
         }
     }
 
-    /** Takes over files that have changed. */
-    private void reload() {
+    /** Reloads the files if they have changed, and closes connections whose certificate is no longer valid. */
+    synchronized void reload() {
         try {
-            CredentialFiles now = CredentialFiles.read(settings);
+            CredentialFiles now = CredentialFiles.read(settings, providerAuthorities);
             if (!now.sameAs(files)) {
                 Credentials next = Credentials.of(now, ownName, clock.instant());
                 files = now;
@@ -232,6 +266,7 @@ public final class NodeTls implements MemberTls, AutoCloseable {
             problem = found;
         }
         dialed.check(credentials);
+        connections.closeExpired();
         expiry.look(credentials);
     }
 

@@ -3,6 +3,7 @@ package dev.store.server.tls;
 import dev.store.raft.MemberTls;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.X509Certificate;
+import java.time.Clock;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -29,7 +31,9 @@ final class TlsConnections {
     private static final Logger LOG = LoggerFactory.getLogger(TlsConnections.class);
 
     private final Supplier<Credentials> credentials;
+    private final Predicate<List<X509Certificate>> isMember;
     private final LongSupplier nanoTime;
+    private final Clock clock;
     private final Set<Open> established = ConcurrentHashMap.newKeySet();
 
     // Guarded by this.
@@ -37,7 +41,13 @@ final class TlsConnections {
     private long loggedAt;
     private int unsaid;
 
-    TlsConnections(Supplier<Credentials> credentials, LongSupplier nanoTime) {
+    TlsConnections(
+            Supplier<Credentials> credentials,
+            Predicate<List<X509Certificate>> isMember,
+            LongSupplier nanoTime,
+            Clock clock) {
+        this.isMember = isMember;
+        this.clock = clock;
         this.credentials = credentials;
         this.nanoTime = nanoTime;
         this.loggedAt = nanoTime.getAsLong() - QUIET_NANOS;
@@ -48,6 +58,7 @@ final class TlsConnections {
         private final Runnable end;
         private final long begunAt = nanoTime.getAsLong();
         private volatile List<X509Certificate> chain = List.of();
+        private volatile boolean member;
 
         Open(String from, Runnable end) {
             this.from = from;
@@ -59,9 +70,15 @@ final class TlsConnections {
             ends(this);
             chain = chain(session);
             if (!chain.isEmpty()) {
+                member = isMember.test(chain);
                 established.add(this);
-                // It may have been revoked since it was looked at, for which an earlier session may have stood in.
-                check(this);
+                // A resumed session skips the checks of the handshake, and the certificate may have expired or been
+                // revoked since.
+                if (isExpired(this)) {
+                    close(this, "has expired");
+                } else {
+                    check(this);
+                }
             }
         }
 
@@ -114,9 +131,30 @@ final class TlsConnections {
         established.forEach(this::check);
     }
 
+    /** Closes the connections of clients whose certificate has expired. Those of members stay: a clock must not stop a working cluster. */
+    void closeExpired() {
+        for (Open connection : established) {
+            if (!connection.member && isExpired(connection)) {
+                close(connection, "has expired");
+            }
+        }
+    }
+
+    private boolean isExpired(Open connection) {
+        return connection.chain.get(0).getNotAfter().toInstant().isBefore(clock.instant());
+    }
+
     private void check(Open connection) {
         String reason = credentials.get().disbelief(connection.chain);
         if (reason != null) {
+            close(connection, reason);
+        } else if (connection.member && !isMember.test(connection.chain)) {
+            close(connection, "is no longer that of a member");
+        }
+    }
+
+    private void close(Open connection, String reason) {
+        if (established.remove(connection)) {
             LOG.warn(
                     "connection ended, as its certificate {}: from={} certificate={}",
                     reason,
@@ -126,7 +164,8 @@ final class TlsConnections {
         }
     }
 
-    private static List<X509Certificate> chain(SSLSession session) {
+    /** The certificates that the other end presented; empty if none. */
+    static List<X509Certificate> chain(SSLSession session) {
         try {
             return Stream.of(session.getPeerCertificates())
                     .map(X509Certificate.class::cast)
@@ -149,14 +188,24 @@ final class TlsConnections {
             more = unsaid;
             unsaid = 0;
         }
-        Throwable reason = cause;
-        while (reason.getCause() != null) {
-            reason = reason.getCause();
-        }
         LOG.warn(
-                "TLS handshake failed: from={} cause={} more={}",
+                "TLS handshake failed: from={} cause={}{}",
                 from,
-                String.valueOf(reason.getMessage()).replaceAll("\\p{C}", "?"),
-                more);
+                describe(cause),
+                more == 0 ? "" : " (and " + more + " more since the last such line)");
+    }
+
+    /** The innermost message of a failure; some exceptions have none. */
+    static String describe(Throwable failure) {
+        String text = failure.getClass().getSimpleName();
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof ClosedChannelException) {
+                return "the client closed the connection during the handshake; it may not trust this node's certificate";
+            }
+            if (cause.getMessage() != null) {
+                text = cause.getMessage();
+            }
+        }
+        return text.replaceAll("\\p{C}", "?");
     }
 }

@@ -14,6 +14,7 @@ import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.OctetSequenceKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
+import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
@@ -24,6 +25,7 @@ import dev.store.raft.access.AccessTable;
 import dev.store.raft.v1.AccessUserRecord;
 import dev.store.server.edge.Identity;
 import dev.store.server.settings.AccessSettings;
+import dev.store.server.testing.Fuzz;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -180,10 +182,46 @@ class IssuerTokensTest {
         assertThat(tokens.verify(token(key, claims -> {}))).isNotNull();
     }
 
+    @Test
+    void whileNoKeysCanBeLoadedTheClientIsToldToTryAnotherMember() throws Exception {
+        Files.delete(file);
+        String token = token(key, claims -> {});
+
+        assertThatThrownBy(() -> tokens(file.toString()).verify(token))
+                .isInstanceOfSatisfying(StoreException.class, failure -> assertThat(failure.code())
+                        .isEqualTo(ErrorCode.NOT_READY));
+    }
+
+    @Test
+    void aDamagedHeaderOrPayloadIsRefusedWithAReason() throws Exception {
+        IssuerTokens tokens = tokens(file.toString());
+        SignedJWT valid = SignedJWT.parse(token(key, claims -> {}));
+        String header = valid.getHeader().toString();
+        String payload = valid.getPayload().toString();
+
+        Fuzz.damage(List.of(header + "\n" + payload), text -> {
+            String[] parts = (text + "\n").split("\n", -1);
+            try {
+                Identity identity = tokens.verify(
+                        Base64URL.encode(parts[0]) + "." + Base64URL.encode(parts[1]) + "." + valid.getSignature());
+                assertThat(identity == null || (parts[0].equals(header) && parts[1].equals(payload)))
+                        .isTrue();
+            } catch (StoreException e) {
+                assertThat(e.code()).isEqualTo(ErrorCode.UNAUTHENTICATED);
+            }
+        });
+    }
+
     private IssuerTokens tokens(String place) {
-        IssuerKeys keys = new IssuerKeys(place, Runnable::run, nanos::get);
-        keys.refresh();
-        return new IssuerTokens(new AccessSettings(ISSUER, AUDIENCE, place, "sub"), keys, () -> table, clockMs::get);
+        Issuer issuer = new Issuer(
+                new AccessSettings(ISSUER, AUDIENCE, place, "sub")
+                        .allProviders()
+                        .get(0),
+                Runnable::run,
+                nanos::get,
+                clockMs::get);
+        issuer.keys().refresh();
+        return new IssuerTokens(List.of(issuer), () -> table, clockMs::get);
     }
 
     private static Date in(int seconds) {

@@ -3,6 +3,7 @@ package dev.store.server.edge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +13,9 @@ class CertificateNameTest {
     }
 
     private static @Nullable String name(CertificateBuilder certificate) throws Exception {
-        return CertificateName.of(certificate.buildSelfSigned().getCertificate());
+        return CertificateName.userNames(certificate.buildSelfSigned().getCertificate()).stream()
+                .findFirst()
+                .orElse(null);
     }
 
     @Test
@@ -30,6 +33,32 @@ class CertificateNameTest {
                         .addSanDnsName("host.example")))
                 .isEqualTo("bob@example.org");
         assertThat(name(of("O=Example"))).isNull();
+    }
+
+    @Test
+    void mailAddressesAndUrisFollowTheCommonNameButHostNamesDoNot() throws Exception {
+        CertificateBuilder certificate = of("CN=Alice Example")
+                .addSanDnsName("root")
+                .addSanRfc822Name("alice@example.org")
+                .addSanUriName("urn:people:alice");
+
+        assertThat(CertificateName.userNames(certificate.buildSelfSigned().getCertificate()))
+                .containsExactly("Alice Example", "alice@example.org", "urn:people:alice");
+    }
+
+    @Test
+    void onlyALeafWithExactlyOneUriHasASpiffeId() throws Exception {
+        X509Bundle ca = of("CN=ca").addSanUriName("spiffe://example.org/ca").buildSelfSigned();
+        CertificateBuilder leaf =
+                new CertificateBuilder().ecp256().subject("O=SPIRE").addSanUriName("spiffe://example.org/web");
+
+        assertThat(CertificateName.spiffeId(leaf.buildIssuedBy(ca).getCertificate()))
+                .isEqualTo("spiffe://example.org/web");
+        assertThat(CertificateName.spiffeId(ca.getCertificate())).isEmpty();
+        assertThat(CertificateName.spiffeId(leaf.addSanUriName("spiffe://example.org/db")
+                        .buildIssuedBy(ca)
+                        .getCertificate()))
+                .isEmpty();
     }
 
     @Test

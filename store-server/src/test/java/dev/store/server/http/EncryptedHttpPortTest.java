@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.linecorp.armeria.common.HttpResponse;
 import dev.store.server.edge.CertificateName;
 import dev.store.server.edge.ForeignServices;
+import dev.store.server.edge.ClientCertificate;
 import dev.store.server.edge.Gate;
 import dev.store.server.edge.GrpcPort;
 import dev.store.server.settings.ClientSettings;
@@ -54,7 +55,11 @@ class EncryptedHttpPortTest {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-            seen.add(headers.get(CertificateName.HEADER));
+            String certificate = headers.get(CertificateName.HEADER);
+            seen.add(
+                    certificate == null
+                            ? null
+                            : ClientCertificate.decode(certificate).userNames().get(0));
             return next.startCall(call, headers);
         }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.store.server.settings.SettingsLoader;
 import dev.store.server.settings.SettingsSources;
+import dev.store.server.settings.TlsSettings;
 import dev.store.server.testing.TestAuthority;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
@@ -12,10 +13,15 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,9 +49,11 @@ class CredentialsTest {
 
     static Credentials read(Map<String, String> settings) {
         return Credentials.of(
-                CredentialFiles.read(SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
-                        .settings()
-                        .tls()),
+                CredentialFiles.read(
+                        SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
+                                .settings()
+                                .tls(),
+                        Map.of()),
                 "n1.member.store",
                 Instant.now());
     }
@@ -140,6 +148,73 @@ class CredentialsTest {
         refusal()
                 .hasMessageContaining("was issued by CN=other, which is none of tls.authorities")
                 .hasMessageContaining("CN=ca");
+    }
+
+    @Test
+    void anExpiredOrFutureCertificateThatIsPutInPlaceIsReported() throws Exception {
+        Instant now = Instant.now();
+        TlsSettings tls = SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
+                .settings()
+                .tls();
+        try (NodeTls node = Objects.requireNonNull(NodeTls.open(tls, "n1"))) {
+            write("n1", n1().notBefore(now.minus(Duration.ofDays(9))).notAfter(now.minus(Duration.ofDays(2))));
+            node.reload();
+            node.reload();
+            assertThat(node.problems()).singleElement().asString().contains("has expired at");
+
+            write("n1", n1().notBefore(now.plus(Duration.ofDays(2))).notAfter(now.plus(Duration.ofDays(9))));
+            node.reload();
+            node.reload();
+            assertThat(node.problems()).singleElement().asString().contains("is valid from");
+        }
+    }
+
+    @Test
+    void theWarningAboutAnIntermediateNamesTheFileThatContainsIt() throws Exception {
+        X509Bundle intermediate = authority.issue("CN=between", builder -> builder.setIsCertificateAuthority(true)
+                .notAfter(Instant.now().plus(Duration.ofDays(5))));
+        X509Bundle own =
+                n1().ecp256().notAfter(Instant.now().plus(Duration.ofDays(80))).buildIssuedBy(intermediate);
+        authority.write("n1", own);
+
+        assertThat(new Expiry(Clock.systemUTC(), warning -> {}).soon(read()))
+                .singleElement()
+                .asString()
+                .contains("CN=between")
+                .endsWith("in the file of tls.certificate)");
+    }
+
+    @Test
+    void aRevocationListPastItsNextUpdateIsReported() {
+        settings.put("tls.revocations", folder.resolve("ca.crl").toString());
+        authority.revoke("ca.crl");
+        List<String> warnings = new ArrayList<>();
+
+        new Expiry(Clock.systemUTC(), warnings::add).look(read());
+        assertThat(warnings).isEmpty();
+        new Expiry(Clock.offset(Clock.systemUTC(), Duration.ofDays(2)), warnings::add).look(read());
+        assertThat(warnings).singleElement().asString().contains("revocation list of CN=ca is stale");
+    }
+
+    @Test
+    void theCaOfAnIdentityProviderCannotSignAMember() throws Exception {
+        X509Certificate forged = new TestAuthority(folder, "spire")
+                .write("n2", "CN=n2", List.of("n2.member.store"))
+                .getCertificate();
+        X509Certificate[] chain = {forged};
+        TlsSettings tls = SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
+                .settings()
+                .tls();
+        try (NodeTls node =
+                Objects.requireNonNull(NodeTls.open(tls, "n1", Map.of("spire", folder.resolve("spire.crt"))))) {
+            assertThat(node.isMember(TlsConnectionsTest.session(read().chain().get(0))))
+                    .isTrue();
+            assertThat(node.isMember(TlsConnectionsTest.session(forged))).isFalse();
+            assertThatThrownBy(() -> node.members().checkClientTrusted(chain, "EC"))
+                    .isInstanceOf(CertificateException.class);
+            assertThatThrownBy(() -> node.members().checkServerTrusted(chain, "UNKNOWN"))
+                    .isInstanceOf(CertificateException.class);
+        }
     }
 
     @Test

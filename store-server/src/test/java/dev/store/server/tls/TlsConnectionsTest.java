@@ -6,14 +6,21 @@ import dev.store.raft.MemberTls;
 import dev.store.server.testing.TestAuthority;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +32,9 @@ class TlsConnectionsTest {
             () -> {
                 throw new AssertionError("no certificate was shown");
             },
-            nanos::get);
+            chain -> false,
+            nanos::get,
+            Clock.systemUTC());
 
     private MemberTls.Connection begin(String name) {
         return connections.begins(name, () -> ended.add(name));
@@ -72,7 +81,7 @@ class TlsConnectionsTest {
                 folder.resolve("ca.crt"),
                 own.ca().getCertificatePEM() + partner.ca().getCertificatePEM());
         AtomicReference<Credentials> now = new AtomicReference<>(CredentialsTest.read(own.settings("node", "require")));
-        TlsConnections open = new TlsConnections(now::get, nanos::get);
+        TlsConnections open = new TlsConnections(now::get, chain -> false, nanos::get, Clock.systemUTC());
         X509Certificate guest = partner.issue("CN=guest", builder -> builder).getCertificate();
         SSLSession session = (SSLSession) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {SSLSession.class}, (proxy, method, arguments) ->
@@ -84,5 +93,46 @@ class TlsConnectionsTest {
         now.set(alone);
         open.check();
         assertThat(ended).containsExactly("guest");
+    }
+
+    @Test
+    void anExpiredCertificateClosesTheConnectionOfAClientButNotThatOfAMember(@TempDir Path folder) {
+        TestAuthority own = new TestAuthority(folder, "ca");
+        X509Certificate member =
+                own.write("node", "CN=node", List.of("n1.member.store")).getCertificate();
+        X509Certificate client = own.issue("CN=alice", builder -> builder).getCertificate();
+        Credentials credentials = CredentialsTest.read(own.settings("node", "require"));
+        AtomicReference<Instant> now = new AtomicReference<>(Instant.now());
+        InstantSource time = now::get;
+        TlsConnections open = new TlsConnections(
+                () -> credentials, chain -> chain.contains(member), nanos::get, time.withZone(ZoneOffset.UTC));
+        open.begins("member", () -> ended.add("member")).established(session(member));
+        open.begins("client", () -> ended.add("client")).established(session(client));
+        open.closeExpired();
+        assertThat(ended).isEmpty();
+
+        now.set(Instant.now().plus(Duration.ofDays(91)));
+        open.closeExpired();
+        assertThat(ended).containsExactly("client");
+
+        // A resumed session is established without a handshake that could refuse it.
+        open.begins("resumed", () -> ended.add("resumed")).established(session(client));
+        assertThat(ended).containsExactly("client", "resumed");
+    }
+
+    @Test
+    void aFailedHandshakeIsDescribedEvenIfItsCauseHasNoMessage() {
+        assertThat(TlsConnections.describe(new SSLException("bad record", new IOException())))
+                .isEqualTo("bad record");
+        assertThat(TlsConnections.describe(new IOException())).isEqualTo("IOException");
+        assertThat(TlsConnections.describe(new SSLException(new ClosedChannelException())))
+                .contains("closed the connection");
+    }
+
+    static SSLSession session(X509Certificate peer) {
+        return (SSLSession) Proxy.newProxyInstance(
+                TlsConnectionsTest.class.getClassLoader(),
+                new Class<?>[] {SSLSession.class},
+                (proxy, method, arguments) -> new Certificate[] {peer});
     }
 }

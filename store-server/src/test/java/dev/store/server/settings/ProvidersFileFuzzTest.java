@@ -1,0 +1,68 @@
+package dev.store.server.settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.store.server.testing.Fuzz;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A mistake in the file of identity providers stops the node with the line and the remedy, and never widens a rule. */
+class ProvidersFileFuzzTest {
+    private static final String PROVIDER = "providers:\n- name: a\n  issuer: https://a.example\n  audience: store\n";
+    private static final String SPIFFE = "providers:\n- name: b\n  trust-domain: example.org\n  svid-ca: bundle.pem\n";
+
+    @Test
+    void damagedFilesAreRefusedWithAReasonOrHaveOnlyRulesWithConditions() {
+        String rules =
+                "  rules:\n  - {subject: 'x:*', group: [a, b], claims: {a.b: 1}, roles: [r, 'team-${groups}']}\n";
+        Fuzz.damage(List.of(PROVIDER + "  ca: ca.pem\n  token-file: token\n" + rules, SPIFFE + rules), text -> {
+            try {
+                ProvidersFile.parse(text).forEach(provider -> assertThat(provider.rules())
+                        .noneMatch(rule -> rule.conditions().isEmpty()));
+            } catch (YamlFields.Invalid e) {
+                assertThat(e.expected()).isNotBlank();
+            }
+        });
+    }
+
+    @Test
+    void mistakesAreNamed() {
+        assertRefused(PROVIDER + "  rules:\n  - {subjekt: x, roles: [r]}", "line 6: unknown key \"subjekt\"");
+        assertRefused(PROVIDER + "  rules:\n  - {roles: [r]}", "subject is missing");
+        assertRefused(PROVIDER + "  rules:\n  - {claims: {}, roles: [r]}", "subject is missing");
+        assertRefused(PROVIDER + "  rules:\n  - {subject: x, group: [], roles: [r]}", "group is an empty list");
+        assertRefused(PROVIDER + "  rules:\n  - {subject: x, group: null, roles: [r]}", "group has no usable value");
+        assertRefused(PROVIDER + "  rules:\n  - {subject: x, roles: ['${groups}']}", "roles contains");
+        assertRefused(PROVIDER + "  keys: http://a.example/keys\n  token-file: token", "token-file is set");
+        assertRefused(PROVIDER + "  local-users: true\n  rules: []", "local-users is true");
+        assertRefused(PROVIDER + "  audience: other", "audience is set twice");
+        assertRefused(PROVIDER + PROVIDER.replace("providers:\n", ""), "name a is used twice");
+        assertRefused(PROVIDER.replace("name: a", "name: 'a:b'"), "name is");
+        assertRefused(PROVIDER.replace("  audience: store\n", ""), "audience is missing");
+        assertRefused(PROVIDER.replace("https://", ""), "keys is missing");
+        assertRefused(PROVIDER + "  svid-ca: bundle.pem", "svid-ca is set");
+        assertRefused("providers: " + "[".repeat(100_000), "");
+    }
+
+    @Test
+    void settingsNameTheFileAndRefuseSvidsWithoutTls(@TempDir Path folder) throws IOException {
+        Path file = folder.resolve("providers.yaml");
+        SettingsSources sources = new SettingsSources(null, Map.of(), Map.of("access.providers", file.toString()));
+
+        assertThatThrownBy(() -> SettingsLoader.load(sources)).hasMessageContaining(file + ": cannot be read");
+        Files.writeString(file, SPIFFE);
+        assertThatThrownBy(() -> SettingsLoader.load(sources)).hasMessageContaining("tls.mode other than off");
+    }
+
+    private static void assertRefused(String yaml, String problem) {
+        assertThatThrownBy(() -> ProvidersFile.parse(yaml))
+                .isInstanceOf(YamlFields.Invalid.class)
+                .hasMessageContaining(problem);
+    }
+}
