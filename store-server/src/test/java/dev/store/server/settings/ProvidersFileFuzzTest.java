@@ -3,6 +3,7 @@ package dev.store.server.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.regex.Pattern;
 import dev.store.server.testing.Fuzz;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +30,17 @@ class ProvidersFileFuzzTest {
                 assertThat(e.expected()).isNotBlank();
             }
         });
+    }
+
+    @Test
+    void theExamplesOfTheManualAreValid() throws IOException {
+        List<String> names = Pattern.compile("```yaml\n(providers:.*?)```", Pattern.DOTALL)
+                .matcher(Files.readString(Path.of("../docs/authentication.md")))
+                .results()
+                .map(block -> ProvidersFile.parse(block.group(1)).get(0).name())
+                .toList();
+
+        assertThat(names).containsExactly("k8s", "spire", "keycloak", "auth0");
     }
 
     @Test
