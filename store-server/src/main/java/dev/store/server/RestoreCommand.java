@@ -80,6 +80,10 @@ final class RestoreCommand {
                     + settings.node().data().toAbsolutePath().normalize() + " for member "
                     + settings.node().name() + " of new cluster "
                     + settings.cluster().id());
+            out.println(
+                    "Users, roles and tokens are those of the backup. Tokens revoked after the backup work again, as do old passwords.");
+            out.println("If no administrator can log in, start the member and run: store access recover "
+                    + settings.node().data());
             return ExitCode.OK;
         } catch (ReplicaException e) {
             throw new StartFailure(ExitCode.DATA_REFUSED, String.valueOf(e.getMessage()), e);

@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 /** {@code store access …}. */
 @Command(
         name = "access",
-        header = "Say whether rights hold, and why somebody may do something.",
+        header = "Set the access-control mode, check permissions, or recover access.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
@@ -16,7 +16,8 @@ import picocli.CommandLine.Command;
             "  store access check alice write app/db",
             "  store access check alice read payments --kind services",
             "  store access mode",
-            "  store access mode enforce"
+            "  store access mode enforce",
+            "  store access recover /var/lib/store"
         })
 public final class AccessCommands extends GroupCommand {
     private AccessCommands(Context context) {
@@ -27,6 +28,7 @@ public final class AccessCommands extends GroupCommand {
     public static CommandLine tree(Context context) {
         return new CommandLine(new AccessCommands(context))
                 .addSubcommand(new AccessCheck(context))
-                .addSubcommand(new AccessModeCommand(context));
+                .addSubcommand(new AccessModeCommand(context))
+                .addSubcommand(new AccessRecover(context));
     }
 }

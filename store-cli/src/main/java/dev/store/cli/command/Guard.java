@@ -108,7 +108,8 @@ public final class Guard {
                 "Log in with `store login USER`, or prove who you are with --token or --cert and --key.";
             case PERMISSION_DENIED ->
                 "`store whoami` shows who you are and what you may do, `store login USER` makes you somebody else.";
-            case LAST_ADMINISTRATOR -> "Give the role administrator to somebody else first: `store user grant`.";
+            case LAST_ADMINISTRATOR ->
+                "First give the role administrator to a user with a password: `store user grant`.";
             case RESULT_TOO_LARGE -> "Ask for less, as with --limit or a longer prefix.";
             default -> "";
         };

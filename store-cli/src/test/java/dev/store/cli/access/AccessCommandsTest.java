@@ -4,6 +4,7 @@ import static dev.store.cli.ScriptedMember.unary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.access.RecoveryFiles;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessAction;
@@ -34,6 +35,9 @@ import dev.store.cli.command.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardWatchEventKinds;
+import java.nio.file.WatchService;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,6 +91,35 @@ class AccessCommandsTest {
             assertThat(member.proofs()).containsExactly("null", "Bearer token-5", "Bearer token-5");
             assertThat(file).content().doesNotContain("token-5").contains("user: \"alice\"");
         }
+    }
+
+    @Test
+    void recoveryPrintsTheTokenThatTheMemberWritesAndLeavesNoFile() throws Exception {
+        Files.writeString(folder.resolve("IDENTITY"), "");
+        Files.writeString(folder.resolve(RecoveryFiles.TOKEN), "stale");
+        try (WatchService member = folder.getFileSystem().newWatchService()) {
+            folder.register(member, StandardWatchEventKinds.ENTRY_CREATE);
+            CompletableFuture<CommandRun> run = CompletableFuture.supplyAsync(() -> recover("30s"));
+            member.take();
+            Files.delete(folder.resolve(RecoveryFiles.REQUEST));
+            Files.move(Files.writeString(folder.resolve("part"), "stt_fresh\n"), folder.resolve(RecoveryFiles.TOKEN));
+
+            assertThat(run.get().out()).isEqualTo("stt_fresh\n");
+        }
+        assertThat(folder.toFile().list()).containsExactly("IDENTITY");
+    }
+
+    @Test
+    void recoveryNeedsADataDirectoryWithARunningMember() throws IOException {
+        assertThat(recover("100ms").exitCode()).isEqualTo(ExitCode.USAGE);
+        Files.writeString(folder.resolve("IDENTITY"), "");
+
+        assertThat(recover("100ms").exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
+        assertThat(folder.toFile().list()).containsExactly("IDENTITY");
+    }
+
+    private CommandRun recover(String timeout) {
+        return CommandRun.against("127.0.0.1:1").run("access", "recover", folder.toString(), "--timeout", timeout);
     }
 
     @Test

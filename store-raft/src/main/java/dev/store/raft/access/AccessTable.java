@@ -172,7 +172,7 @@ public final class AccessTable {
         return record == null ? null : record.getGrantsList();
     }
 
-    /** Whether somebody who can prove who it is, and whose proof does not expire, may change rights. */
+    /** Whether any user, or a token that never expires, may change permissions. {@link LastAdministrator} has the stricter rule. */
     public boolean hasAdministrator() {
         Demand change = Demand.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_WRITE);
         return users.keySet().stream()

@@ -2,51 +2,73 @@ package dev.store.raft.access;
 
 import com.google.protobuf.ByteString;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** All credentials by their numbers. Changed by the apply thread only, read by all. */
+/** All stored credentials by id. Only the apply thread adds and removes them; any thread may read. */
 public final class Credentials {
-    private final ConcurrentSkipListMap<Long, Credential> all = new ConcurrentSkipListMap<>();
+    /** The time of use is no more exact than this, so that concurrent calls rarely write it. */
+    private static final long USE_RESOLUTION_MS = 10;
+
+    private final ConcurrentSkipListMap<Long, Entry> all = new ConcurrentSkipListMap<>();
 
     private volatile long removals;
 
+    private record Entry(Credential credential, AtomicLong lastUsedMs) {}
+
     Credentials() {}
 
-    /** Adds one. */
+    /** Adds a credential. */
     public void add(Credential credential) {
-        all.put(credential.id(), credential);
+        all.put(credential.id(), new Entry(credential, new AtomicLong()));
     }
 
-    /** Takes one away. */
+    /** Removes a credential. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // only the apply thread writes it
     public void remove(long id) {
         all.remove(id);
         removals++;
     }
 
-    /** Changes each time that one is taken away. */
+    /** Changes with every removal. */
     public long removals() {
         return removals;
     }
 
     /** The credential whose secret has this SHA-256; null if there is none. */
     public @Nullable Credential find(ByteString hash) {
-        Credential found = all.get(Credential.id(hash));
+        Credential found = get(Credential.id(hash));
         return found != null && found.hash().equals(hash) ? found : null;
     }
 
-    /** The credential with a number; null if there is none. */
+    /** The credential with an id; null if there is none. */
     public @Nullable Credential get(long id) {
-        return all.get(id);
+        Entry found = all.get(id);
+        return found == null ? null : found.credential;
     }
 
-    /** Whether a principal may still use the credential with a number at a time. */
+    /** Whether a principal may still use a credential at a time. Also notes the use, for {@link #lastUsedMs}. */
     public boolean isValid(long id, String principal, long nowMs) {
-        Credential found = all.get(id);
-        return found != null && found.principal().equals(principal) && !found.isExpired(nowMs);
+        Entry found = all.get(id);
+        if (found == null || !found.credential.principal().equals(principal) || found.credential.isExpired(nowMs)) {
+            return false;
+        }
+        if (nowMs - found.lastUsedMs.get() >= USE_RESOLUTION_MS) {
+            found.lastUsedMs.set(nowMs);
+        }
+        return true;
     }
 
-    /** How many there are. */
+    /**
+     * When this member last saw a credential in a call or in the log, in ms since 1970; 0 if not since it started. Members differ in
+     * this, so apply must never read it.
+     */
+    public long lastUsedMs(long id) {
+        Entry found = all.get(id);
+        return found == null ? 0 : found.lastUsedMs.get();
+    }
+
+    /** The number of credentials. */
     public int size() {
         return all.size();
     }

@@ -7,11 +7,13 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessMode;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.access.Credential;
+import dev.store.raft.access.LastAdministrator;
 import dev.store.raft.v1.AccessLoginRecord;
 import dev.store.raft.v1.AccessModeRecord;
 import dev.store.raft.v1.AccessRoleRecord;
 import dev.store.raft.v1.AccessTokenRecord;
 import dev.store.raft.v1.AccessUserRecord;
+import dev.store.raft.v1.Command;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +65,7 @@ final class AccessState {
     }
 
     /** Fails if changes, once made, would leave nobody who may change rights while these are enforced. */
-    void demandAdministrator(Changes changes) {
+    void demandAdministrator(Changes changes, Command command, int featureLevel) {
         AccessTable after = table;
         for (KeyEvent event : changes) {
             if (isOfAccess(event.scopedKey()) && kind(event.scopedKey()) != RecordKind.LOGIN) {
@@ -71,7 +73,15 @@ final class AccessState {
                 after = with(after, event.scopedKey(), current == null ? null : current.value());
             }
         }
-        if (after != table && after.mode() == AccessMode.ACCESS_MODE_ENFORCE && !after.hasAdministrator()) {
+        if (featureLevel >= FeatureLevel.OWNERSHIP) {
+            if (after != table && LastAdministrator.isLostBy(command, table, after)) {
+                throw new StoreException(
+                        ErrorCode.LAST_ADMINISTRATOR,
+                        "no administrator who can authenticate would be left (expected: a user with a password, or a token that"
+                                + " does not expire, with the role \"administrator\"; an administrator with a certificate or JWT"
+                                + " counts only if it makes this change itself)");
+            }
+        } else if (after != table && after.mode() == AccessMode.ACCESS_MODE_ENFORCE && !after.hasAdministrator()) {
             throw new StoreException(
                     ErrorCode.LAST_ADMINISTRATOR,
                     "nobody would be left who may change rights (expected: a user, or a token that does not expire, with the"

@@ -214,7 +214,7 @@ final class BatchApplier {
             budget.answer(answerBytes(result));
             budget.demand(leaseCommands.attachedKeys(command.getRevokesList()), 0);
             if (scope.area() == ScopedKey.RECORD_AREA) {
-                access.demandAdministrator(mutation.changes());
+                access.demandAdministrator(mutation.changes(), command, stamp.featureLevel);
             }
             commit(mutation);
             effective = !result.hasTxn() || result.getTxn().getSucceeded();

@@ -211,6 +211,52 @@ class AccessCheckTest {
     }
 
     @Test
+    void anAdministratorWithoutPasswordCountsOnlyWhenItMakesTheChangeItself() {
+        store.level = FeatureLevel.OWNERSHIP;
+        apply("root", record(RecordKind.USER, user("administrator"), "boss"));
+
+        assertThat(code(apply("root", record(RecordKind.USER, user(), "root")))).isEqualTo("LAST_ADMINISTRATOR");
+        assertThat(code(apply("boss", record(RecordKind.USER, user(), "root")))).isEmpty();
+        assertThat(code(apply("boss", record(RecordKind.ACCESS_MODE, mode(AccessMode.ACCESS_MODE_OFF)))))
+                .isEmpty();
+        assertThat(code(apply("", record(RecordKind.ACCESS_MODE, mode(AccessMode.ACCESS_MODE_ENFORCE)))))
+                .isEqualTo("LAST_ADMINISTRATOR");
+        assertThat(code(apply("boss", record(RecordKind.ACCESS_MODE, mode(AccessMode.ACCESS_MODE_ENFORCE)))))
+                .isEmpty();
+    }
+
+    @Test
+    void theLastPasswordOfAnAdministratorCannotBeRemovedByItsOwnLogin() {
+        store.level = FeatureLevel.OWNERSHIP;
+        apply(
+                "root",
+                record(
+                        RecordKind.USER,
+                        user("administrator").toBuilder()
+                                .setPasswordHash("hash")
+                                .build(),
+                        "alice"));
+        login(Long.MAX_VALUE);
+
+        assertThat(code(store.apply(withLogin(record(RecordKind.USER, user("administrator"), "alice")))))
+                .isEqualTo("LAST_ADMINISTRATOR");
+        assertThat(code(store.apply(withLogin(record(RecordKind.USER, user(), "root")))))
+                .isEmpty();
+    }
+
+    @Test
+    void mappedRolesCountOnlyForIdentitiesOfProvidersAndFromTheirFeatureLevel() {
+        Command mapped = put("other", "1").toBuilder().addRoles("writer").build();
+
+        assertThat(code(apply("idp:k8s:web", mapped))).isEqualTo("PERMISSION_DENIED");
+        store.level = FeatureLevel.OWNERSHIP;
+        assertThat(code(apply("idp:k8s:web", mapped))).isEmpty();
+        assertThat(code(apply("idp:k8s:web", put("other", "2")))).isEqualTo("PERMISSION_DENIED");
+        assertThat(code(apply("alice", mapped))).isEqualTo("PERMISSION_DENIED");
+        assertThat(code(apply("", mapped))).isEqualTo("PERMISSION_DENIED");
+    }
+
+    @Test
     void recordsOfFacesBelongToWhatTheyAreOf() {
         ByteString instance = RecordKey.of(RecordKind.INSTANCE, "payments", "node", "1");
 

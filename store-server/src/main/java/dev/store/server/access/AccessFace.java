@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Users and rights. */
+/** The access service, identity providers and access recovery of a node. */
 public final class AccessFace implements Face {
     private static final Duration LOOK_AT_KEYS = Duration.ofSeconds(10);
 
     private static final Duration LOOK_AT_MODE = Duration.ofSeconds(1);
+
+    private static final Duration LOOK_FOR_RECOVERY = Duration.ofSeconds(1);
 
     private volatile @Nullable Exposure exposure;
     private volatile @Nullable IdentityProviders providers;
@@ -45,6 +47,7 @@ public final class AccessFace implements Face {
         core.gate().add(external);
         external.refreshKeys();
         core.threads().every(LOOK_AT_KEYS, "keys of identity providers", external::refreshKeys);
+        core.threads().every(LOOK_FOR_RECOVERY, "access recovery", new AccessRecovery(core));
         ports.grpc().add(new AccessService(core, new Who(core.gate(), core.headers()), refusals));
     }
 }

@@ -60,7 +60,7 @@ final class RoleMapping {
                 : claims.values(role.claim()).stream()
                         .filter(value -> !value.isEmpty())
                         .map(value -> role.prefix() + value + role.suffix())
-                        .filter(table.roles()::containsKey)
+                        .filter(name -> table.roles().containsKey(name))
                         .toList();
     }
 

@@ -13,8 +13,6 @@ import dev.store.raft.v1.AccessLoginRecord;
 import dev.store.raft.v1.AccessUserRecord;
 import dev.store.server.edge.Gate;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -56,7 +54,7 @@ public final class Logins {
      */
     public CompletableFuture<Login> login(Caller caller, String user, String password, Duration life) {
         try {
-            return checked(caller.address(), user, password, life);
+            return checked(caller, user, password, life);
         } catch (StoreException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -79,12 +77,13 @@ public final class Logins {
                 }));
     }
 
-    private CompletableFuture<Login> checked(String address, String user, String password, Duration life) {
+    private CompletableFuture<Login> checked(Caller caller, String user, String password, Duration life) {
         long lifeMs = (life.isZero()
                         ? DEFAULT_LIFE
                         : AccountRules.life(life.toMillis(), Limits.LOGIN_TTL_MIN, Limits.LOGIN_TTL_MAX))
                 .toMillis();
-        return proved(address, user, password).thenCompose(stored -> record(user, stored, lifeMs));
+        String origin = caller.via() + " " + caller.address();
+        return proved(caller.address(), user, password).thenCompose(stored -> record(user, stored, lifeMs, origin));
     }
 
     /** Gives the hash of the password, if it is the right one. */
@@ -116,7 +115,7 @@ public final class Logins {
         });
     }
 
-    private CompletableFuture<Login> record(String user, String stored, long lifeMs) {
+    private CompletableFuture<Login> record(String user, String stored, long lifeMs, String origin) {
         if (replica.access().credentials().size() >= Limits.LOGINS + Limits.TOKENS) {
             throw new StoreException(
                     ErrorCode.OVERLOADED,
@@ -131,29 +130,16 @@ public final class Logins {
                             key(user, credential.id()),
                             AccessLoginRecord.newBuilder()
                                     .setHash(credential.hash())
+                                    .setOrigin(origin)
                                     .setExpiresAtMs(credential.expiresAtMs())
                                     .build());
                 })
                 .thenApply(changed -> new Login(changed.revision(), token, credential.expiresAtMs()));
     }
 
-    /** Deletes what has expired, and the oldest logins if there are too many. */
-    private static void makeRoom(AccountDraft draft, String user) {
-        long now = System.currentTimeMillis();
-        List<AccessLoginRecord> live = new ArrayList<>();
-        draft.logins(user).stream()
-                .sorted(Comparator.comparingLong(Stored::createdAtMs))
-                .map(Stored::content)
-                .forEach(login -> {
-                    if (login.getExpiresAtMs() <= now) {
-                        draft.delete(key(user, Credential.id(login.getHash())));
-                    } else {
-                        live.add(login);
-                    }
-                });
-        live.stream()
-                .limit(Math.max(0, live.size() + 1 - Limits.LOGINS_PER_USER))
-                .forEach(login -> draft.delete(key(user, Credential.id(login.getHash()))));
+    private void makeRoom(AccountDraft draft, String user) {
+        LoginEviction.choose(draft.logins(user), replica.access().credentials()::lastUsedMs, System.currentTimeMillis())
+                .forEach(id -> draft.delete(key(user, id)));
     }
 
     private static void demandUnchanged(AccountDraft draft, String user, String stored) {

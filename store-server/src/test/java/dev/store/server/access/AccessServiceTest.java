@@ -161,6 +161,23 @@ class AccessServiceTest extends OneGuardedNode {
     }
 
     @Test
+    void manyShortLoginsDoNotEvictOneThatIsInUse() {
+        access().changeUser(user(name(), "writer"));
+        String inUse = login(name());
+        String abandoned = login(name());
+
+        for (int i = 0; i < Limits.LOGINS_PER_USER; i++) {
+            login(name());
+            if (i % 25 == 0) {
+                put(inUse, name());
+            }
+        }
+
+        put(inUse, name());
+        assertRefused(ErrorCode.UNAUTHENTICATED, () -> put(abandoned, name()));
+    }
+
+    @Test
     void aLogoutEndsThatLoginOnly() {
         access().changeUser(user(name(), "writer"));
         String first = login(name());

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.linecorp.armeria.common.HttpResponse;
 import dev.store.server.edge.CertificateName;
-import dev.store.server.edge.ForeignServices;
 import dev.store.server.edge.ClientCertificate;
+import dev.store.server.edge.ForeignServices;
 import dev.store.server.edge.Gate;
 import dev.store.server.edge.GrpcPort;
 import dev.store.server.settings.ClientSettings;

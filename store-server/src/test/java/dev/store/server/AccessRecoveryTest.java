@@ -1,0 +1,116 @@
+package dev.store.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.store.api.access.Mode;
+import dev.store.api.access.RecoveryFiles;
+import dev.store.api.client.StoreClient;
+import dev.store.server.testing.TestCluster;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The owner of a data directory regains access to a cluster without TLS whose only administrator token is lost. */
+@Timeout(120)
+class AccessRecoveryTest {
+    @TempDir
+    Path folder;
+
+    @Test
+    void accessIsRecoveredBeforeAndAfterARestoreAndIsAudited() throws IOException {
+        Path audit = folder.resolve("audit.log");
+        Path backup = folder.resolve("backup.store");
+        Map<String, String> settings = new HashMap<>(Map.of("cluster.name", "first", "audit.file", audit.toString()));
+        try (TestCluster cluster = TestCluster.start(folder, 1, settings)) {
+            lockOut(cluster);
+            try (StoreClient admin = connect(cluster, recover())) {
+                assertThat(admin.access().whoAmI().join().principal()).isEqualTo("token:recovery:n1");
+                admin.maintenance().snapshot(backup).join();
+                admin.access()
+                        .users()
+                        .createWithoutPassword("boss", "administrator")
+                        .join();
+                assertThatThrownBy(() -> admin.access().tokens().revoke("lost").join())
+                        .hasMessageContaining("no administrator who can authenticate");
+            }
+            cluster.node(0).stop();
+            assertThat(Files.readAllLines(audit))
+                    .anyMatch(line -> line.contains("\"system:recovery\"") && line.contains("recovery:n1"));
+
+            assertThat(restore(backup)).contains("revoked after the backup", "store access recover");
+            settings.put("cluster.name", "second");
+            cluster.restart(cluster.node(0));
+            cluster.awaitReady();
+            String first = recover();
+            try (StoreClient admin = connect(cluster, recover());
+                    StoreClient replaced = connect(cluster, first)) {
+                assertThat(admin.kv().get("kept").join().entry()).isPresent();
+                admin.access()
+                        .users()
+                        .create("root", "correct horse", "administrator")
+                        .join();
+                admin.access().tokens().revoke("lost").join();
+                assertThatThrownBy(() -> replaced.kv().get("kept").join()).hasMessageContaining("not known");
+            }
+        }
+    }
+
+    private static void lockOut(TestCluster cluster) {
+        try (StoreClient open = StoreClient.builder()
+                .endpoints(cluster.node(0).clientEndpoint())
+                .timeout(Duration.ofSeconds(30))
+                .build()) {
+            open.kv().put("kept", "value").join();
+            open.access().tokens().create("lost", "administrator").join();
+            open.access().mode(Mode.ENFORCE).join();
+        }
+    }
+
+    private String recover() throws IOException {
+        Path request = Files.createFile(folder.resolve("n1").resolve(RecoveryFiles.REQUEST));
+        Path answer = request.resolveSibling(RecoveryFiles.TOKEN);
+        TestCluster.await("the recovery token", () -> Files.exists(answer));
+        assertThat(request).doesNotExist();
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(answer)))
+                .isEqualTo("rw-------");
+        String token = Files.readString(answer).strip();
+        Files.delete(answer);
+        return token;
+    }
+
+    private String restore(Path backup) throws IOException {
+        Path data = folder.resolve("n1");
+        Files.move(data, folder.resolve("old"));
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        PrintStream print = new PrintStream(output, true, StandardCharsets.UTF_8);
+        List<String> line = List.of(
+                "snapshot",
+                "restore",
+                backup.toString(),
+                "--cluster.name=second",
+                "--node.name=n1",
+                "--node.data=" + data);
+        assertThat(new ServerMain(print, print, Map.of()).run(line)).isEqualTo(ExitCode.OK);
+        return output.toString(StandardCharsets.UTF_8);
+    }
+
+    private static StoreClient connect(TestCluster cluster, String token) {
+        return StoreClient.builder()
+                .endpoints(cluster.node(0).clientEndpoint())
+                .timeout(Duration.ofSeconds(30))
+                .token(token)
+                .build();
+    }
+}
