@@ -2,6 +2,7 @@ package dev.store.server.http;
 
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.LoginRequest;
 import dev.store.api.v1.LoginResponse;
@@ -132,6 +133,13 @@ public final class Calls implements AutoCloseable {
     /** Completes with the sender of a request. No permission is checked, so the route must still make an authorized call. */
     public CompletableFuture<Caller> identify(ServiceRequestContext request) {
         return authenticate(request, (rights, caller) -> {});
+    }
+
+    /** Reports the denial of a request, with its sender and interface. */
+    void reportDenial(ServiceRequestContext request, StoreException denial) {
+        var unused = authenticate(request, (rights, caller) -> {
+            throw denial;
+        });
     }
 
     private CompletableFuture<Caller> authenticate(ServiceRequestContext request, BiConsumer<Rights, Caller> check) {

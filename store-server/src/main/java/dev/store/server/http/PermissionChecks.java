@@ -7,8 +7,6 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessMode;
-import dev.store.raft.Caller;
-import dev.store.server.edge.Gate;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -47,26 +45,24 @@ public final class PermissionChecks {
     }
 
     /** The response, or status 403 in place of a success that no check has preceded. */
-    static HttpResponse requireCheck(Gate gate, ServiceRequestContext request, HttpResponse response) {
-        if (gate.table().mode() == AccessMode.ACCESS_MODE_OFF || request.hasAttr(CHECKED)) {
+    static HttpResponse requireCheck(Calls calls, ServiceRequestContext request, HttpResponse response) {
+        if (calls.gate().table().mode() == AccessMode.ACCESS_MODE_OFF || request.hasAttr(CHECKED)) {
             return response;
         }
         return response.mapHeaders(headers -> {
             if (headers.status().isSuccess() && !request.hasAttr(CHECKED)) {
-                deny(gate, request);
+                deny(calls, request);
             }
             return headers;
         });
     }
 
-    private static void deny(Gate gate, ServiceRequestContext request) {
+    private static void deny(Calls calls, ServiceRequestContext request) {
         StoreException denial = new StoreException(
                 ErrorCode.PERMISSION_DENIED,
                 "the request names nothing that a permission could be checked for (expected: a request that names its data)");
-        boolean enforced = gate.table().mode() == AccessMode.ACCESS_MODE_ENFORCE;
-        Caller caller = Caller.anonymous(Origin.of(request).address(), "http");
-        gate.reportDenial(caller, request.method() + " " + request.path(), denial, enforced);
-        if (enforced) {
+        calls.reportDenial(request, denial);
+        if (calls.gate().table().mode() == AccessMode.ACCESS_MODE_ENFORCE) {
             throw HttpResponseException.of(
                     HttpErrors.answer(GrpcErrors.toGrpc(denial).getStatus()));
         }

@@ -100,11 +100,11 @@ public final class Routes {
         var unused = context.log().whenComplete().thenRun(underWay::decrementAndGet);
         String credentials = BasicLogins.credentials(request);
         if (credentials == null) {
-            return PermissionChecks.requireCheck(calls.gate(), context, service.serve(context, request));
+            return PermissionChecks.requireCheck(calls, context, service.serve(context, request));
         }
         return HttpResponse.of(logins.logIn(context, request, credentials)
                 .handle((proven, failure) -> failure == null
-                        ? PermissionChecks.requireCheck(calls.gate(), context, served(service, context, proven))
+                        ? PermissionChecks.requireCheck(calls, context, served(service, context, proven))
                         : HttpErrors.answer(GrpcErrors.toGrpc(failure).getStatus())));
     }
 }

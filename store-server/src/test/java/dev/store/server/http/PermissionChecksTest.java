@@ -9,6 +9,7 @@ import dev.store.server.settings.ClientSettings;
 import dev.store.server.settings.Endpoint;
 import dev.store.server.testing.EventLoops;
 import dev.store.server.testing.OneNode;
+import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestRights;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -28,7 +29,7 @@ class PermissionChecksTest extends OneNode {
         TestRights.enforce(node());
         Gate gate = Gate.of(node().server().replica());
         List<String> denials = new CopyOnWriteArrayList<>();
-        gate.add((caller, method, reason, enforced) -> denials.add(method));
+        gate.add((caller, method, reason, enforced) -> denials.add(caller.principal() + " " + method));
         Duration keepalive = Duration.ofSeconds(30);
         ClientSettings settings = new ClientSettings(ANY, ANY, 10, 10, keepalive, keepalive, keepalive);
 
@@ -39,7 +40,8 @@ class PermissionChecksTest extends OneNode {
                         .start(ANY)) {
             assertThat(get(server, "/forgotten")).startsWith("403 ").contains("names nothing");
             assertThat(get(server, "/public")).isEqualTo("200 data");
-            assertThat(denials).containsExactly("GET /forgotten");
+            TestCluster.await("the report of the denial", () -> !denials.isEmpty());
+            assertThat(denials).containsExactly("token:root GET /forgotten");
         }
     }
 
@@ -47,6 +49,7 @@ class PermissionChecksTest extends OneNode {
         var response = HttpClient.newHttpClient()
                 .send(
                         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + path))
+                                .header("Authorization", "Bearer " + TestRights.secret("root"))
                                 .build(),
                         BodyHandlers.ofString());
         return response.statusCode() + " " + response.body();
