@@ -154,6 +154,11 @@
         <disallow pkg="dev.store.raft"/>
       </subpackage>
     </subpackage>
+    <subpackage name="rights">
+      <!-- Tests only: they call every route that the adapters list. -->
+      <allow class="dev.store.server.consul.ConsulPaths"/>
+      <allow class="dev.store.server.etcd.json.GatewayPaths"/>
+    </subpackage>
     <subpackage name="interfaces">
       <!-- Of tests only: it asks as clients do. -->
       <allow pkg="dev.store.server.xds.v3"/>

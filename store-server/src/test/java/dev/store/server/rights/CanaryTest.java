@@ -1,0 +1,231 @@
+package dev.store.server.rights;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.Message;
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.Grant;
+import dev.store.api.v1.KeySelector;
+import dev.store.api.v1.WatchServicesRequest;
+import dev.store.server.testing.TestCluster;
+import dev.store.server.testing.TestRights;
+import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.xbill.DNS.Type;
+
+/**
+ * Calls every method of every interface with generated requests, next to the marked data of another tenant. No marker may come
+ * back, and no marked record may change. The methods are listed by the server itself, so a new one is tested without an edit here.
+ */
+@Timeout(300)
+class CanaryTest {
+    private static final String NARROW = "narrow";
+    private static final long ROUNDING_MS = 10;
+
+    @TempDir
+    static Path folder;
+
+    private static TestCluster cluster;
+    private static TestRights rights;
+    private static Canaries canaries;
+    private static GeneratedRequests generated;
+    private static List<MethodDescriptor<DynamicMessage, DynamicMessage>> methods;
+    private static int dnsPort;
+
+    @BeforeAll
+    static void start() throws Exception {
+        cluster = TestCluster.start(folder, 1, Map.of("dns.listen", TestCluster.OWN_PORT));
+        dnsPort = cluster.node(0).dnsPort();
+        rights = TestRights.enforce(cluster.node(0))
+                .role(
+                        NARROW,
+                        all(AccessKind.ACCESS_KIND_KEYS, "own"),
+                        all(AccessKind.ACCESS_KIND_KEYS, ".consul/session/"),
+                        all(AccessKind.ACCESS_KIND_SERVICES, "own"),
+                        all(AccessKind.ACCESS_KIND_LOCKS, "own"),
+                        all(AccessKind.ACCESS_KIND_CONFIGURATION, "own"),
+                        all(AccessKind.ACCESS_KIND_CONFIGURATION, "spring/own"),
+                        all(AccessKind.ACCESS_KIND_CONFIGURATION, "spring/application"),
+                        all(AccessKind.ACCESS_KIND_CONFIGURATION, "store.traffic/own"))
+                .token(NARROW, NARROW)
+                .token("reader", "reader");
+        canaries = new Canaries(rights, cluster.node(0));
+        canaries.createOwnData();
+        generated = new GeneratedRequests(canaries);
+        methods = ServedMethods.of(rights.as("root"));
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static Grant all(AccessKind kind, String prefix) {
+        return Grant.newBuilder()
+                .setKind(kind)
+                .addActions(AccessAction.ACCESS_ACTION_READ)
+                .addActions(AccessAction.ACCESS_ACTION_WRITE)
+                .addActions(AccessAction.ACCESS_ACTION_MANAGE)
+                .setNames(KeySelector.newBuilder().setPrefix(ByteString.copyFromUtf8(prefix)))
+                .build();
+    }
+
+    @Test
+    void anAnonymousCallerReadsAndChangesNothing() throws Exception {
+        assertIsolated("", generated::eachFieldAlone);
+    }
+
+    @Test
+    void aNarrowCallerReadsAndChangesNothingOfAnotherTenant() throws Exception {
+        assertIsolated(NARROW, generated::all);
+    }
+
+    /** The control: the requests are valid enough to reach the data, and the marker is recognized in each encoding. */
+    @Test
+    void aCallerWhoMayReadEverythingFindsTheMarkerThroughEveryInterface() throws Exception {
+        try (Probes probes = new Probes()) {
+            callEverything(probes, "reader", generated::whole);
+            List<String> routes = List.of(
+                    "store.v1.KV/Get",
+                    "store.v1.KV/Range",
+                    "etcdserverpb.KV/Txn",
+                    "store.v1.Watch/Watch",
+                    "store.v1.Config/Get",
+                    "store.v1.Config/Search",
+                    "store.v1.Config/Subscribe",
+                    "store.v1.Config/ListSchemas",
+                    "store.v1.Config/ListGrays",
+                    "store.v1.Discovery/Resolve",
+                    "store.v1.Discovery/WatchServices",
+                    "store.v1.Locks/DescribeLock",
+                    "store.v1.Locks/ListLocks",
+                    "store.v1.Traffic/Get",
+                    "etcdserverpb.KV/Range",
+                    "etcdserverpb.Watch/Watch",
+                    "v3electionpb.Election/Leader",
+                    "envoy.service.discovery.v3.AggregatedDiscoveryService/StreamAggregatedResources",
+                    "envoy.service.discovery.v3.AggregatedDiscoveryService/DeltaAggregatedResources",
+                    "POST /v3/kv/range",
+                    "GET /v1/kv/theirs",
+                    "GET /v1/session/list",
+                    "GET /v1/health/service/theirs",
+                    "GET /eureka/apps/theirs",
+                    "GET /spring/theirs/default",
+                    "GET /sd/prometheus",
+                    "dns theirs.service.store.");
+            canaries.update();
+            awaitDelivery();
+
+            assertThat(marked(probes).map(Probes.Probe::route).distinct()).containsAll(routes);
+            assertThat(containing(probes, "names nothing that a permission"))
+                    .as("routes that check no permission")
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void dnsDoesNotRevealWhetherAnotherTenantHasAService() throws IOException {
+        rights.user("anonymous", NARROW);
+
+        for (String form :
+                List.of("own.NAME.service.store.", "NAME.service.store.", "_NAME._own.store.", "NAME.node.store.")) {
+            assertThat(MemberCalls.query(dnsPort, form.replace("NAME", Canaries.THEIRS), Type.A)
+                            .getRcode())
+                    .as(form)
+                    .isEqualTo(MemberCalls.query(dnsPort, form.replace("NAME", "missing"), Type.A)
+                            .getRcode());
+        }
+    }
+
+    private static void assertIsolated(String token, Function<Descriptor, Set<Message>> requests) throws Exception {
+        rights.user("anonymous");
+        try (Probes probes = new Probes()) {
+            Map<String, String> before = canaries.state();
+            long leaseMs = canaries.remainingLeaseMs();
+            long start = System.nanoTime();
+            callEverything(probes, token, requests);
+            long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+
+            Map<String, String> after = canaries.state();
+            assertThat(after.entrySet().stream()
+                            .filter(row -> !before.entrySet().contains(row)))
+                    .as("new and changed rows")
+                    .isEmpty();
+            assertThat(after).hasSameSizeAs(before);
+            assertThat(canaries.remainingLeaseMs())
+                    .as("no lease was renewed")
+                    .isLessThanOrEqualTo(leaseMs - canaries.leaseIds().size() * (elapsedMs - ROUNDING_MS));
+            canaries.update();
+            awaitDelivery();
+
+            assertThat(onePerPath(marked(probes)))
+                    .as("responses with the marker")
+                    .isEmpty();
+            assertThat(containing(probes, "the response holds data"))
+                    .as("requests that only the check of the response has stopped")
+                    .isEmpty();
+        }
+    }
+
+    private static void callEverything(Probes probes, String token, Function<Descriptor, Set<Message>> requests)
+            throws Exception {
+        Channel channel = token.isEmpty() ? cluster.node(0).channel() : rights.as(token);
+        for (var method : methods) {
+            requests.apply(ServedMethods.request(method)).forEach(request -> probes.call(channel, method, request));
+        }
+        new HttpProbes(probes, generated, cluster.node(0).clientEndpoint(), token).everyRoute(canaries.session());
+        if (!token.isEmpty()) {
+            rights.user("anonymous", token);
+        }
+        HttpProbes.dns(probes, dnsPort);
+        probes.awaitAll();
+    }
+
+    /** Waits until the server has pushed the latest update to a subscriber that started after all the probes. */
+    private static void awaitDelivery() {
+        try (Probes last = new Probes()) {
+            methods.stream()
+                    .filter(method -> method.getFullMethodName().equals("store.v1.Discovery/WatchServices"))
+                    .forEach(method -> last.call(
+                            rights.as("root"),
+                            method,
+                            WatchServicesRequest.newBuilder()
+                                    .setService(Canaries.THEIRS)
+                                    .setAtLeastRevision(cluster.node(0).revision())
+                                    .build()));
+            TestCluster.await("the update", () -> marked(last).findAny().isPresent());
+        }
+    }
+
+    private static Stream<Probes.Probe> marked(Probes probes) {
+        return probes.stream().filter(probe -> Canaries.isMarked(probe.received()));
+    }
+
+    private static Stream<Probes.Probe> containing(Probes probes, String text) {
+        return onePerPath(probes.stream().filter(probe -> probe.received().contains(text)));
+    }
+
+    /** Keeps a failure message readable. */
+    private static Stream<Probes.Probe> onePerPath(Stream<Probes.Probe> probes) {
+        Set<String> seen = new HashSet<>();
+        return probes.filter(probe -> seen.add(probe.route().split("\\?", 2)[0]));
+    }
+}

@@ -1,0 +1,244 @@
+package dev.store.server.rights;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.Message;
+import com.google.protobuf.Struct;
+import com.google.protobuf.Value;
+import io.envoyproxy.envoy.config.core.v3.Node;
+import io.envoyproxy.envoy.service.discovery.v3.DeltaDiscoveryRequest;
+import io.envoyproxy.envoy.service.discovery.v3.DiscoveryRequest;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Requests of any type, generated from its descriptor. None of them contains the marker of the {@link Canaries}. */
+final class GeneratedRequests {
+    /** Deep enough for the key of a put in a transaction. */
+    private static final int DEPTH = 5;
+
+    /** Fields that select no data, and would only make a request invalid. */
+    private static final Set<String> IGNORED = Set.of("read", "operation");
+
+    /** The fields that a minimal valid request has. */
+    private static final Set<String> ESSENTIAL = Set.of(
+            "key",
+            "keys",
+            "name",
+            "group",
+            "service",
+            "node",
+            "id",
+            "owner",
+            "pattern",
+            "prefix",
+            "check",
+            "range",
+            "put",
+            "delete",
+            "txn",
+            "then",
+            "success",
+            "request_range",
+            "create",
+            "create_request",
+            "start",
+            "entries",
+            "drafts",
+            "draft",
+            "deletions",
+            "ref",
+            "refs",
+            "instance",
+            "leader");
+
+    private static final List<String> XDS_TYPES = List.of(
+            "listener.v3.Listener",
+            "route.v3.RouteConfiguration",
+            "cluster.v3.Cluster",
+            "endpoint.v3.ClusterLoadAssignment");
+
+    private final Canaries canaries;
+
+    /**
+     * How the fields of a request are filled before one of them is varied.
+     *
+     * @param word the value of strings; empty to set no field
+     * @param complete whether optional fields are set too, and counts are 1
+     */
+    private record Fill(String word, boolean complete) {}
+
+    GeneratedRequests(Canaries canaries) {
+        this.canaries = canaries;
+    }
+
+    /** The empty request, and requests that name each tenant's data in each namespace. */
+    Set<Message> whole(Descriptor type) {
+        Set<Message> requests = new LinkedHashSet<>(xds(type));
+        for (String word : List.of("", Canaries.OWN, Canaries.THEIRS)) {
+            for (boolean complete : List.of(false, true)) {
+                Fill fill = new Fill(word, complete);
+                requests.add(filled(type, fill, DEPTH));
+                requests.addAll(varied(type, fill, 2, Set.of("namespace")));
+            }
+        }
+        return requests;
+    }
+
+    /** The same, and each field alone with each of its values. */
+    Set<Message> eachFieldAlone(Descriptor type) {
+        Set<Message> requests = whole(type);
+        requests.addAll(varied(type, new Fill("", false), depth(type), Set.of()));
+        return requests;
+    }
+
+    /** The same, and each of these values in an otherwise permitted request, which gets past the first check. */
+    Set<Message> all(Descriptor type) {
+        Set<Message> requests = eachFieldAlone(type);
+        requests.addAll(varied(type, new Fill(Canaries.OWN, false), depth(type), Set.of()));
+        requests.addAll(varied(type, new Fill(Canaries.OWN, true), Math.min(2, depth(type)), Set.of()));
+        return requests;
+    }
+
+    /** Envoy's messages have thousands of nested fields, so {@link #xds} varies those that the server reads. */
+    private static int depth(Descriptor type) {
+        return type.getFullName().startsWith("envoy.") ? 1 : DEPTH;
+    }
+
+    /** @param only the names of the fields to vary; empty for all */
+    private List<Message> varied(Descriptor type, Fill fill, int depth, Set<String> only) {
+        List<Message> variants = new ArrayList<>();
+        Message base = filled(type, fill, DEPTH);
+        for (FieldDescriptor field : type.getFields()) {
+            if (IGNORED.contains(field.getName()) || field.isMapField()) {
+                continue;
+            }
+            List<Object> values =
+                    new ArrayList<>(only.isEmpty() || only.contains(field.getName()) ? values(field) : List.of());
+            if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE && depth > 1) {
+                values.addAll(varied(field.getMessageType(), fill, depth - 1, only));
+            }
+            values.forEach(
+                    value -> variants.add(with(base.toBuilder(), field, value).build()));
+        }
+        return variants;
+    }
+
+    /** The other tenant's name or number, the default, and wildcards. */
+    private List<?> values(FieldDescriptor field) {
+        String name = field.getName();
+        List<String> words =
+                switch (name) {
+                    case "namespace" -> List.of(Canaries.TENANT, "*");
+                    case "group", "groups" -> List.of(Canaries.THEIRS, "", "*", "store.traffic");
+                    default -> List.of(Canaries.THEIRS, "", "*");
+                };
+        return switch (field.getJavaType()) {
+            case STRING -> words;
+            case BYTE_STRING ->
+                Stream.of(Canaries.THEIRS, "", "\0")
+                        .map(ByteString::copyFromUtf8)
+                        .toList();
+            case LONG ->
+                name.contains("lease") || name.equals("ID")
+                        ? canaries.leaseIds()
+                        : name.equals("token") ? canaries.lockTokens().subList(0, 1) : List.of(1L);
+            case INT -> List.of(1);
+            case BOOLEAN -> List.of(true);
+            case ENUM -> field.getEnumType().getValues();
+            case MESSAGE ->
+                List.of(
+                        DynamicMessage.getDefaultInstance(field.getMessageType()),
+                        filled(field.getMessageType(), new Fill(Canaries.THEIRS, false), DEPTH));
+            case FLOAT, DOUBLE -> List.of();
+        };
+    }
+
+    private static Message filled(Descriptor type, Fill fill, int depth) {
+        Message.Builder message = DynamicMessage.newBuilder(type);
+        for (FieldDescriptor field : type.getFields()) {
+            String name = field.getName();
+            boolean wanted = fill.complete
+                    ? !IGNORED.contains(name) && !name.equals("namespace") && !field.isMapField()
+                    : ESSENTIAL.contains(name);
+            boolean taken = field.getRealContainingOneof() != null && message.hasOneof(field.getRealContainingOneof());
+            if (fill.word.isEmpty() || !wanted || taken) {
+                continue;
+            }
+            Object value =
+                    switch (field.getJavaType()) {
+                        case STRING -> fill.word;
+                        case BYTE_STRING -> ByteString.copyFromUtf8(fill.word);
+                        case INT -> 1;
+                        case MESSAGE ->
+                            Math.min(depth, depth(type)) > 1 ? filled(field.getMessageType(), fill, depth - 1) : null;
+                        default -> null;
+                    };
+            if (value != null) {
+                with(message, field, value);
+            }
+        }
+        return message.build();
+    }
+
+    private static Message.Builder with(Message.Builder message, FieldDescriptor field, Object value) {
+        return message.setField(field, field.isRepeated() ? List.of(value) : value);
+    }
+
+    /** Each resource type, by name and by wildcard, from a proxy and from a gRPC application in each namespace. */
+    private static List<Message> xds(Descriptor type) {
+        List<Message> requests = new ArrayList<>();
+        if (type.findFieldByName("type_url") == null) {
+            return requests;
+        }
+        List<String> named = List.of(
+                "own",
+                "theirs",
+                "tenant/theirs",
+                "theirs/tenant",
+                "tenant/own",
+                "outbound",
+                "*",
+                "theirs#tls",
+                "server:theirs");
+        for (String resource : XDS_TYPES) {
+            String url = "type.googleapis.com/envoy.config." + resource;
+            for (Node node : List.of(
+                    node("envoy", ""),
+                    node("envoy", Canaries.TENANT),
+                    node("gRPC Go", ""),
+                    node("gRPC Go", Canaries.TENANT))) {
+                for (List<String> names : List.of(List.<String>of(), named)) {
+                    requests.add(
+                            type.getName().startsWith("Delta")
+                                    ? DeltaDiscoveryRequest.newBuilder()
+                                            .setNode(node)
+                                            .setTypeUrl(url)
+                                            .addAllResourceNamesSubscribe(names)
+                                            .build()
+                                    : DiscoveryRequest.newBuilder()
+                                            .setNode(node)
+                                            .setTypeUrl(url)
+                                            .addAllResourceNames(names)
+                                            .build());
+                }
+            }
+        }
+        return requests;
+    }
+
+    private static Node node(String software, String namespace) {
+        return Node.newBuilder()
+                .setId(Canaries.OWN)
+                .setUserAgentName(software)
+                .setMetadata(Struct.newBuilder()
+                        .putFields(
+                                "namespace",
+                                Value.newBuilder().setStringValue(namespace).build()))
+                .build();
+    }
+}
