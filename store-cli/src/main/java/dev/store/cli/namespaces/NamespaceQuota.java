@@ -69,7 +69,7 @@ final class NamespaceQuota extends CallCommand {
             paramLabel = "N|none",
             order = 4,
             converter = Amount.class,
-            description = "Watches of keys on each member.")
+            description = "Watches and subscriptions of all kinds, on each member.")
     @Nullable
     Long watches;
 
@@ -116,7 +116,12 @@ final class NamespaceQuota extends CallCommand {
     }
 
     private Quota present(Calls calls) throws IOException {
-        return calls.unary(QuotaMethods.list(), ListQuotasRequest.getDefaultInstance()).getNamespacesList().stream()
+        return calls
+                .unary(
+                        QuotaMethods.list(),
+                        ListQuotasRequest.newBuilder().setNamespace(limited).build())
+                .getNamespacesList()
+                .stream()
                 .filter(use -> use.getNamespace().equals(limited))
                 .map(NamespaceUse::getQuota)
                 .findFirst()

@@ -69,7 +69,7 @@ public final class Requests {
     }
 
     /** The keys that a selector means. */
-    static KeyRange range(Scope scope, KeySelector keys) {
+    public static KeyRange range(Scope scope, KeySelector keys) {
         return switch (keys.getKindCase()) {
             case KEY -> KeyRange.single(key(scope, keys.getKey()));
             case PREFIX -> {

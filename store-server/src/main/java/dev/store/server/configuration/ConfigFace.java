@@ -52,8 +52,8 @@ public final class ConfigFace implements Face {
                 core.gate());
         ReceiptSurvey survey =
                 new ReceiptSurvey(core.replica(), records, view, subscriptions, core.members()::channel, SURVEY);
-        SubscriberParts subscribers =
-                new SubscriberParts(view, subscriptions, records, headers, new JsonForms(), System::currentTimeMillis);
+        SubscriberParts subscribers = new SubscriberParts(
+                view, subscriptions, records, headers, new JsonForms(), System::currentTimeMillis, core.quotas());
         ports.grpc()
                 .add(new ConfigService(
                         parts, survey, subscribers, core.threads().watches()));

@@ -31,6 +31,7 @@ final class ConfigStream extends RequestStream<ConfigSubscribeRequest, ConfigSub
 
     // Only touched by the pump.
     private @Nullable Subscriber subscriber;
+    private Runnable uncount = () -> {};
     private boolean starting;
     private boolean marked;
     private long reached;
@@ -58,6 +59,7 @@ final class ConfigStream extends RequestStream<ConfigSubscribeRequest, ConfigSub
 
     @Override
     protected void release() {
+        uncount.run();
         if (subscriber != null) {
             parts.subscriptions().remove(subscriber);
         }
@@ -103,6 +105,7 @@ final class ConfigStream extends RequestStream<ConfigSubscribeRequest, ConfigSub
         starting = true;
         ConfigRequests.subscription(subscription);
         Subscriber made = new Subscriber(caller.in(subscription.getNamespace()), subscription, this::wake, this::stop);
+        uncount = parts.quotas().watch(made.namespace());
         CompletableFuture<Long> fresh = parts.fresh(subscription.getAtLeastRevision());
         await(fresh, () -> {
             if (made.isAheadOf(parts.view())) {

@@ -4,6 +4,7 @@ import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.server.edge.Headers;
+import dev.store.server.quotas.Quotas;
 import dev.store.server.records.Records;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,8 @@ record SubscriberParts(
         Records records,
         Headers headers,
         JsonForms json,
-        LongSupplier clock) {
+        LongSupplier clock,
+        Quotas quotas) {
     /** Most bytes of old versions that one subscriber is sent of one entry before it is told of a gap instead. */
     private static final long MAX_HISTORY_BYTES = 4L << 20;
 

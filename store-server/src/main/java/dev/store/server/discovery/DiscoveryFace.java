@@ -48,7 +48,10 @@ public final class DiscoveryFace implements Face {
                 new CheckRules(core.settings().checks()),
                 core.gate());
         ports.grpc()
-                .add(service.bound(watches, new ServiceWatches.Sources(view, core.records(), core.records()::reached)));
+                .add(service.bound(
+                        watches,
+                        new ServiceWatches.Sources(view, core.records(), core.records()::reached),
+                        core.quotas()));
     }
 
     private void startJobs(Core core, Registry registry) {

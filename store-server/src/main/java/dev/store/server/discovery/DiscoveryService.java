@@ -38,6 +38,7 @@ import dev.store.server.edge.Headers;
 import dev.store.server.edge.ReadFilter;
 import dev.store.server.edge.Rule;
 import dev.store.server.edge.ServiceMethods;
+import dev.store.server.quotas.Quotas;
 import io.grpc.ServerServiceDefinition;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +75,7 @@ final class DiscoveryService {
     }
 
     /** The service for a port; the answers of some methods are encoded before. */
-    ServerServiceDefinition bound(ServiceWatches watches, ServiceWatches.Sources sources) {
+    ServerServiceDefinition bound(ServiceWatches watches, ServiceWatches.Sources sources, Quotas quotas) {
         return new ServiceMethods(DiscoveryGrpc.getServiceDescriptor(), Caller.STORE)
                 .answer(
                         DiscoveryGrpc.getRegisterMethod(),
@@ -124,7 +125,10 @@ final class DiscoveryService {
                         Rule.read(
                                 AccessKind.ACCESS_KIND_SERVICES,
                                 request -> request.hasService() ? NameSpan.of(request.getService()) : NameSpan.ALL),
-                        (caller, request, call) -> watches.open(caller, request, call, sources))
+                        (caller, request, call) -> {
+                            quotas.countCallAsWatch(caller.namespace());
+                            watches.open(caller, request, call, sources);
+                        })
                 .bound();
     }
 

@@ -19,6 +19,7 @@ import dev.store.server.etcd.v3.ProclaimRequest;
 import dev.store.server.etcd.v3.ProclaimResponse;
 import dev.store.server.etcd.v3.ResignRequest;
 import dev.store.server.etcd.v3.ResignResponse;
+import dev.store.server.quotas.Quotas;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -30,10 +31,12 @@ import org.jspecify.annotations.Nullable;
 /** etcd's election service: a line whose first one is elected and shows a value. */
 final class EtcdElections implements BindableService {
     private final Line line;
+    private final Quotas quotas;
     private final EtcdParts parts;
     private final Set<ObserveCall> observers = ConcurrentHashMap.newKeySet();
 
-    EtcdElections(Line line) {
+    EtcdElections(Line line, Quotas quotas) {
+        this.quotas = quotas;
         this.line = line;
         this.parts = line.parts();
     }
@@ -141,6 +144,7 @@ final class EtcdElections implements BindableService {
     }
 
     private void observe(Caller caller, LeaderRequest request, ServerCallStreamObserver<LeaderResponse> call) {
+        quotas.countCallAsWatch(caller.namespace());
         ObserveCall observer = new ObserveCall(parts, call, Line.prefix(request.getName()));
         observers.add(observer);
         var unused = observer.ended().thenRun(() -> observers.remove(observer));

@@ -46,7 +46,7 @@ public final class EtcdFace implements Face {
                 new WatchLimits(
                         limits.watchesPerStream(), limits.watchesPerMember(), core.gate(), core.quotas()::watch));
         Line line = new Line(parts, leases);
-        EtcdElections elections = new EtcdElections(line);
+        EtcdElections elections = new EtcdElections(line, core.quotas());
         EtcdMaintenance maintenance = new EtcdMaintenance(parts, core.snapshots());
         open = new Open(watch, line, elections, maintenance);
         ServerInterceptor translator = new EtcdInterceptor(() -> replica.info().leader() != null);

@@ -37,7 +37,7 @@ public final class LockFace implements Face {
                 waits);
         ObserveStreams observers = new ObserveStreams(parts);
         open = new Open(waits, observers);
-        ports.grpc().add(new LockService(parts, observers));
+        ports.grpc().add(new LockService(parts, observers, core.quotas()));
     }
 
     @Override

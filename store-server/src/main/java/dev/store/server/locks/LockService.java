@@ -18,6 +18,7 @@ import dev.store.raft.access.NameSpan;
 import dev.store.raft.keyspace.Requests;
 import dev.store.server.edge.Rule;
 import dev.store.server.edge.ServiceMethods;
+import dev.store.server.quotas.Quotas;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -26,11 +27,13 @@ import io.grpc.stub.ServerCallStreamObserver;
 final class LockService implements BindableService {
     private final LockParts parts;
     private final ObserveStreams observers;
+    private final Quotas quotas;
     private final LockReads reads;
     private final HoldCalls holds;
     private final LatchCalls latches;
 
-    LockService(LockParts parts, ObserveStreams observers) {
+    LockService(LockParts parts, ObserveStreams observers, Quotas quotas) {
+        this.quotas = quotas;
         this.parts = parts;
         this.observers = observers;
         this.reads = new LockReads(parts);
@@ -106,6 +109,7 @@ final class LockService implements BindableService {
 
     private void observe(
             Caller caller, ObserveLockRequest request, ServerCallStreamObserver<ObserveLockResponse> call) {
+        quotas.countCallAsWatch(caller.namespace());
         observers.open(LockRequests.id(caller, request.getName()), call);
     }
 

@@ -1,6 +1,5 @@
 package dev.store.server.quotas;
 
-import com.google.protobuf.ByteString;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.Quota;
 import dev.store.api.v1.ReadConsistency;
@@ -15,6 +14,7 @@ import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.lease.LeaseState;
 import dev.store.raft.v1.Command;
 import dev.store.server.edge.Reads;
+import io.grpc.Context;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -88,6 +88,12 @@ public final class Quotas implements AppliedListener {
         return tenant == null ? () -> {} : tenant.watch();
     }
 
+    /** Counts the current gRPC call as a watch of a namespace until the call ends. Fails if there are too many. */
+    public void countCallAsWatch(String namespace) {
+        Runnable release = watch(namespace);
+        Context.current().addListener(ended -> release.run(), Runnable::run);
+    }
+
     /** The check of a command before it is proposed, see {@link Replica#guard}; null if it passes. */
     public @Nullable CompletableFuture<Void> check(Command command) {
         Map<String, Tenant> limited = tenants;
@@ -100,32 +106,30 @@ public final class Quotas implements AppliedListener {
             return null;
         }
         try {
-            return check(tenant, Growth.of(namespace, command));
+            return check(tenant, new Growth(namespace, command));
         } catch (StoreException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
     private @Nullable CompletableFuture<Void> check(Tenant tenant, Growth growth) {
-        if (growth.isNone()) {
+        if (!growth.isWrite()) {
             return null;
         }
         tenant.demandRate();
         if (growth.leases() > 0 && tenant.quota().getLeases() > 0) {
             tenant.demandLeases(leases(tenant.namespace()), growth.leases());
         }
-        return tenant.hasRoom(new Size(growth.puts().size(), growth.bytes())) ? null : checkExactly(tenant, growth);
-    }
-
-    /** What takes the place of something passes also where nothing may be added. */
-    private CompletableFuture<Void> checkExactly(Tenant tenant, Growth growth) {
-        CompletableFuture<Size> more =
-                CompletableFuture.completedFuture(new Size(growth.puts().size(), growth.bytes()));
-        for (ByteString key : growth.puts().keySet()) {
-            more = more.thenCombine(
-                    reads.newest(key, LOCAL), (size, present) -> size.minus(Size.of(key, present.keyRecord())));
+        if (tenant.hasRoom(growth.atMost())) {
+            return null;
         }
-        return more.thenAccept(tenant::demandRoom);
+        // What the command replaces or deletes may make up for what it adds. The read must outlive a caller that has
+        // gone, because
+        // commands also clean up after such callers.
+        return reads.open(LOCAL)
+                .thenCompose(view ->
+                        reads.pool().submit(() -> growth.net(view)).whenComplete((net, failure) -> view.close()))
+                .thenAccept(tenant::demandRoom);
     }
 
     /** How many leases namespaces have; those without any are not named. */

@@ -42,6 +42,11 @@ record Size(long keys, long bytes) {
         return new Size(keys + other.keys, bytes + other.bytes);
     }
 
+    /** The larger number of keys and the larger number of bytes. */
+    Size max(Size other) {
+        return new Size(Math.max(keys, other.keys), Math.max(bytes, other.bytes));
+    }
+
     Size minus(Size other) {
         return new Size(keys - other.keys, bytes - other.bytes);
     }

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Tells what namespaces have. */
@@ -22,8 +23,9 @@ public final class Uses {
      * Namespaces in order of name; it may have to read all keys of those that are not counted.
      *
      * @param all also those without limits
+     * @param wanted selects namespaces by name
      */
-    public List<NamespaceUse> list(KeyspaceView view, boolean all) {
+    public List<NamespaceUse> list(KeyspaceView view, boolean all, Predicate<String> wanted) {
         Map<String, Tenant> limited = new LinkedHashMap<>();
         quotas.tenants().forEach(tenant -> limited.put(tenant.namespace(), tenant));
         Collection<String> names = new TreeSet<>(limited.keySet());
@@ -32,6 +34,7 @@ public final class Uses {
         }
         Map<String, Long> leases = quotas.leases();
         return names.stream()
+                .filter(wanted)
                 .map(name -> use(name, limited.get(name), view, leases.getOrDefault(name, 0L)))
                 .toList();
     }

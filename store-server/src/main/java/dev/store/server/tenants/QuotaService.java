@@ -13,11 +13,14 @@ import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.SetQuotaRequest;
 import dev.store.api.v1.SetQuotaResponse;
 import dev.store.raft.Caller;
+import dev.store.raft.access.Demand;
+import dev.store.raft.access.Rights;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.v1.QuotaRecord;
 import dev.store.server.edge.BulkReads;
+import dev.store.server.edge.Gate;
 import dev.store.server.edge.Headers;
 import dev.store.server.edge.Rule;
 import dev.store.server.edge.ServiceMethods;
@@ -27,16 +30,29 @@ import dev.store.server.records.RecordCommand;
 import dev.store.server.records.Records;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /** The service of limits. They are records of the namespace {@code default}, whichever they are for. */
 final class QuotaService implements BindableService {
+    private static final Demand ALL = Demand.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
+    private static final List<AccessKind> DATA = List.of(
+            AccessKind.ACCESS_KIND_KEYS,
+            AccessKind.ACCESS_KIND_SERVICES,
+            AccessKind.ACCESS_KIND_CONFIGURATION,
+            AccessKind.ACCESS_KIND_LOCKS);
+    private static final List<AccessAction> ACTIONS = List.of(
+            AccessAction.ACCESS_ACTION_READ, AccessAction.ACCESS_ACTION_WRITE, AccessAction.ACCESS_ACTION_MANAGE);
+
+    private final Gate gate;
     private final Records records;
     private final BulkReads reads;
     private final Headers headers;
     private final Uses uses;
 
     QuotaService(Core core) {
+        gate = core.gate();
         records = core.records();
         reads = new BulkReads(core.reads());
         headers = core.headers();
@@ -50,10 +66,7 @@ final class QuotaService implements BindableService {
                         QuotasGrpc.getSetQuotaMethod(),
                         Rule.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_WRITE),
                         this::set)
-                .answer(
-                        QuotasGrpc.getListQuotasMethod(),
-                        Rule.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ),
-                        this::list)
+                .answer(QuotasGrpc.getListQuotasMethod(), Rule.shows(QuotaService::check), this::list)
                 .bound();
     }
 
@@ -83,10 +96,28 @@ final class QuotaService implements BindableService {
         }
     }
 
+    private static void check(Rights rights, Caller caller, ListQuotasRequest request) {
+        if (request.getNamespace().isEmpty() || maySee(rights, caller.namespace())) {
+            rights.demandAny();
+        } else {
+            rights.demand(ALL);
+        }
+    }
+
+    /** A team sees the quota and usage of each namespace in which it has a permission. */
+    private static boolean maySee(Rights rights, String namespace) {
+        return rights.allows(ALL)
+                || DATA.stream().anyMatch(kind -> ACTIONS.stream()
+                        .anyMatch(action -> rights.allowsSome(action, kind, namespace)));
+    }
+
     private CompletableFuture<ListQuotasResponse> list(Caller caller, ListQuotasRequest request) {
+        Predicate<String> wanted =
+                namespace -> (request.getNamespace().isEmpty() || namespace.equals(request.getNamespace()))
+                        && maySee(gate.rights(caller), namespace);
         return reads.read(ReadOptions.getDefaultInstance(), view -> ListQuotasResponse.newBuilder()
                 .setHeader(headers.at(view.revision()))
-                .addAllNamespaces(uses.list(view, request.getAll()))
+                .addAllNamespaces(uses.list(view, request.getAll(), wanted))
                 .build());
     }
 }

@@ -43,7 +43,9 @@ public final class TrafficFace implements Face {
     @Override
     public void open(Core core, Ports ports) {
         Explainer explainer = new Explainer(rule, policies, services, core.gate());
-        ports.grpc().add(new TrafficService(policies, core.records(), core.headers(), explainer, watches).bound());
+        ports.grpc()
+                .add(new TrafficService(policies, core.records(), core.headers(), explainer, watches, core.quotas())
+                        .bound());
     }
 
     @Override

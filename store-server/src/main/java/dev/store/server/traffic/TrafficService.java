@@ -20,6 +20,7 @@ import dev.store.server.edge.Headers;
 import dev.store.server.edge.Rule;
 import dev.store.server.edge.ServiceMethods;
 import dev.store.server.gray.Instance;
+import dev.store.server.quotas.Quotas;
 import dev.store.server.records.Records;
 import dev.store.server.steering.PolicyRule;
 import dev.store.server.steering.TrafficPolicies;
@@ -44,9 +45,16 @@ final class TrafficService {
     private final Headers headers;
     private final Explainer explainer;
     private final PolicyWatches watches;
+    private final Quotas quotas;
 
     TrafficService(
-            TrafficPolicies policies, Records records, Headers headers, Explainer explainer, PolicyWatches watches) {
+            TrafficPolicies policies,
+            Records records,
+            Headers headers,
+            Explainer explainer,
+            PolicyWatches watches,
+            Quotas quotas) {
+        this.quotas = quotas;
         this.policies = policies;
         this.records = records;
         this.headers = headers;
@@ -76,6 +84,7 @@ final class TrafficService {
                     Instance follower = request.hasCaller()
                             ? Instance.calling(request.getCaller(), caller.address())
                             : Instance.NOBODY;
+                    quotas.countCallAsWatch(caller.namespace());
                     watches.open(caller.namespace(), request.getServicesList(), follower, call, records, headers);
                 })
                 .bound();

@@ -55,7 +55,6 @@ class AuditedCallsTest {
             "store.v1.Access/ListTokens",
             "store.v1.Access/ListUsers",
             "store.v1.Maintenance/Hash",
-            "store.v1.Quotas/ListQuotas",
             "store.v1.Xds/Dump",
             "store.v1.Xds/ListClients",
             "etcdserverpb.Auth/AuthStatus",
