@@ -206,6 +206,10 @@ final class TlsConnections {
                 text = cause.getMessage();
             }
         }
+        // OpenSSL clients send their TLS 1.3 alert unencrypted, and the JDK then fails to decrypt its two bytes.
+        if (text.startsWith("Insufficient buffer remaining for AEAD cipher fragment (2)")) {
+            return "the client aborted the handshake; it may not trust this node's certificate";
+        }
         return text.replaceAll("\\p{C}", "?");
     }
 }

@@ -124,6 +124,9 @@ class TlsConnectionsTest {
     void aFailedHandshakeIsDescribedEvenIfItsCauseHasNoMessage() {
         assertThat(TlsConnections.describe(new SSLException("bad record", new IOException())))
                 .isEqualTo("bad record");
+        assertThat(TlsConnections.describe(
+                        new SSLException("Insufficient buffer remaining for AEAD cipher fragment (2). Needs more")))
+                .contains("may not trust");
         assertThat(TlsConnections.describe(new IOException())).isEqualTo("IOException");
         assertThat(TlsConnections.describe(new SSLException(new ClosedChannelException())))
                 .contains("closed the connection");
