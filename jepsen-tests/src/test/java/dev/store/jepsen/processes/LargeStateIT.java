@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.store.api.client.Bytes;
 import dev.store.api.client.PutAnswer;
 import dev.store.api.client.StoreClient;
+import dev.store.api.v1.Member;
+import dev.store.api.v1.MemberRole;
+import dev.store.api.v1.TransferLeadershipRequest;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.Layout;
@@ -42,6 +45,7 @@ class LargeStateIT {
     private static final long PREPARED_KEYS = Long.getLong("store.state-keys", 0);
 
     private static final int VALUE_BYTES = 1_000_000;
+    private static final Duration PAUSE = Duration.ofSeconds(12);
     private static final Duration WAIT = Await.PATIENCE.multipliedBy(4);
 
     /** The state outlives the log, and a snapshot is taken every few seconds. */
@@ -62,13 +66,15 @@ class LargeStateIT {
         /** Another took the place of one that is gone for good. */
         REPLACED,
         /** It was away while more was written than the log keeps. */
-        AWAY
+        AWAY,
+        /** It restarts with an empty disk, replaces itself, and is paused while it receives the snapshot. */
+        PAUSED
     }
 
     @Test
     void membersAreGivenTheStateUnderSteadyWritesAndNobodyElseStallsOrEnds() {
-        String small = Boolean.getBoolean("store.long") ? "wiped,added,replaced" : "replaced";
-        String all = PREPARED_KEYS == 0 ? small : "added,added,away,wiped,added,replaced";
+        String small = Boolean.getBoolean("store.long") ? "wiped,added,replaced,paused" : "replaced";
+        String all = PREPARED_KEYS == 0 ? small : "added,added,away,wiped,added,replaced,paused";
         List<Step> steps = Stream.of(System.getProperty("store.steps", all).split(",", -1))
                 .map(name -> Step.valueOf(name.toUpperCase(Locale.ROOT)))
                 .toList();
@@ -106,13 +112,18 @@ class LargeStateIT {
                 writes.forget();
                 long start = System.nanoTime();
                 node.start();
-                if (step != Step.AWAY) {
+                if (step == Step.PAUSED) {
+                    pauseDuringReplacement(cluster, node);
+                } else if (step != Step.AWAY) {
                     MembershipIT.addLearner(cluster, node, WAIT);
                 }
                 // What was written before it came, and what is written meanwhile.
                 cluster.awaitRevision(node, ThreeProcessesIT.revision(cluster), WAIT);
                 MembershipIT.promote(cluster, node);
                 report(step, node, start, writes);
+                if (step == Step.PAUSED) {
+                    changeMembershipAndLeader(cluster, node);
+                }
                 writes.requireMore();
                 assertThat(cluster.live())
                         .extracting(Node::pid)
@@ -121,6 +132,52 @@ class LargeStateIT {
                 System.out.println("  most memory, whole process: " + residentMib(cluster) + " MiB");
             }
         }
+    }
+
+    private static void pauseDuringReplacement(Cluster cluster, Node node) {
+        Await.until(WAIT, "the start of the snapshot", () -> isReceivingSnapshot(node));
+        node.pause();
+        try {
+            Await.pass(PAUSE);
+            assertThat(MembershipIT.members(cluster))
+                    .hasSameSizeAs(cluster.nodes())
+                    .filteredOn(Member::getBeingReplaced)
+                    .extracting(Member::getName)
+                    .containsExactly(node.name());
+        } finally {
+            node.resume();
+        }
+        Await.until(WAIT, node + " as a voter", () -> {
+            assertThat(node.isRunning()).as(node.logTail(20)).isTrue();
+            return MembershipIT.roleOf(cluster, node.name()) == MemberRole.MEMBER_ROLE_FOLLOWER;
+        });
+    }
+
+    private static boolean isReceivingSnapshot(Node node) {
+        try (Stream<Path> transfers = Files.list(node.data().resolve("snapshots-tmp"))) {
+            return transfers.anyMatch(
+                    transfer -> transfer.getFileName().toString().startsWith("snapshot-"));
+        } catch (IOException e) {
+            // The node has not created the directory yet.
+            return false;
+        }
+    }
+
+    /** Adds and removes a learner, and makes the replaced member the leader. */
+    private static void changeMembershipAndLeader(Cluster cluster, Node replaced) {
+        Node learner = cluster.newJoiner(newName(cluster));
+        learner.start();
+        MembershipIT.addLearner(cluster, learner, WAIT);
+        cluster.remove(learner);
+        cluster.forget(learner);
+        TransferLeadershipRequest transfer =
+                TransferLeadershipRequest.newBuilder().setName(replaced.name()).build();
+        Await.until(WAIT, replaced + " as the leader", () -> cluster.leader()
+                .client()
+                .cluster(Duration.ofSeconds(30))
+                .transferLeadership(transfer)
+                .getLeader()
+                .equals(replaced.name()));
     }
 
     /** The node that will need all of the state, not started. */
@@ -133,6 +190,10 @@ class LargeStateIT {
                 cluster.remove(node);
                 node.wipe();
                 node.joinAnew();
+            }
+            case PAUSED -> {
+                node.kill();
+                node.wipe();
             }
             case REPLACED -> {
                 String name = newName(cluster);

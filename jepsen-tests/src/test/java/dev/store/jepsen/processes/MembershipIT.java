@@ -140,7 +140,7 @@ class MembershipIT {
                 .orElse(MemberRole.MEMBER_ROLE_UNKNOWN);
     }
 
-    private static List<Member> members(Cluster cluster) {
+    static List<Member> members(Cluster cluster) {
         return cluster.leader()
                 .client()
                 .cluster(Duration.ofSeconds(10))
