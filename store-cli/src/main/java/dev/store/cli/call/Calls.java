@@ -89,10 +89,11 @@ public final class Calls implements AutoCloseable {
         Deadline deadline = new Deadline(timeoutMillis);
         Troubles troubles = new Troubles(method.effect(), endpoints.size(), timeoutMillis);
         long pause = PAUSE_FIRST_MILLIS;
+        long slowestRefusal = 0;
         for (int tried = 0; ; tried++) {
             int inRound = tried % endpoints.size();
             long left = deadline.leftMillis();
-            if (left <= 0) {
+            if (!troubles.hasTimeFor(left, slowestRefusal)) {
                 throw troubles.summary();
             }
             try {
@@ -102,6 +103,9 @@ public final class Calls implements AutoCloseable {
                 return attempts.once(share, method.effect() == Method.Effect.WRITE ? left : share);
             } catch (StoreException e) {
                 disconnect();
+                if (e.code() != ErrorCode.UNREACHABLE) {
+                    slowestRefusal = Math.max(slowestRefusal, left - deadline.leftMillis());
+                }
                 if (!troubles.mayGoOn(e)) {
                     throw troubles.finalWord(e);
                 }

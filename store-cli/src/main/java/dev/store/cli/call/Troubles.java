@@ -2,14 +2,20 @@ package dev.store.cli.call;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The failed attempts of one call: whether to make another, and what to report in the end. */
 final class Troubles {
+    private static final long RESERVE_MILLIS = 1_000;
+
     private final Method.Effect effect;
     private final int members;
     private final long timeoutMillis;
-    private final StringBuilder words = new StringBuilder();
+    /** Members that forward to the same leader report the same reason, which is shown once. */
+    private final Set<String> reasons = new LinkedHashSet<>();
+
     private int noted;
     private int unreachable;
     private @Nullable StoreException last;
@@ -36,11 +42,26 @@ final class Troubles {
         } else {
             telling = e;
         }
-        if (noted < members) {
-            words.append(noted == 0 ? "" : "; ").append(e.getMessage());
+        if (noted < members || (leavesDoubt && effect == Method.Effect.WRITE)) {
+            reasons.add(String.valueOf(e.getMessage()));
             noted++;
         }
         return e.code().retryable() && !(leavesDoubt && effect == Method.Effect.WRITE);
+    }
+
+    /**
+     * Whether enough time is left for another attempt. A write that cannot be repeated is not sent again just before the
+     * deadline: the attempt would time out, and turn a definite refusal into an unknown outcome.
+     */
+    boolean hasTimeFor(long leftMillis, long slowestAttemptMillis) {
+        if (effect != Method.Effect.WRITE || telling == null) {
+            return leftMillis > 0;
+        }
+        return leftMillis > Math.max(Math.min(RESERVE_MILLIS, timeoutMillis / 2), 2 * slowestAttemptMillis);
+    }
+
+    private String words() {
+        return String.join("; ", reasons);
     }
 
     /** Whether no member at all could be reached in the attempts made; waiting would not help. */
@@ -64,12 +85,12 @@ final class Troubles {
             return new StoreException(ErrorCode.DEADLINE_EXCEEDED, "no answer within " + timeoutMillis + " ms");
         }
         if (e.code() == ErrorCode.UNREACHABLE) {
-            return new StoreException(ErrorCode.UNREACHABLE, "no member can be reached: " + words, e.details(), null);
+            return new StoreException(ErrorCode.UNREACHABLE, "no member can be reached: " + words(), e.details(), null);
         }
-        return new StoreException(e.code(), words.toString(), e.details(), null);
+        return new StoreException(e.code(), words(), e.details(), null);
     }
 
     private StoreException doubt() {
-        return new StoreException(ErrorCode.OUTCOME_UNKNOWN, words.toString());
+        return new StoreException(ErrorCode.OUTCOME_UNKNOWN, words());
     }
 }

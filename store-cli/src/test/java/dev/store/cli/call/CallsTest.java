@@ -166,6 +166,25 @@ class CallsTest {
     }
 
     @Test
+    void aChangeThatIsRefusedUntilTheDeadlineIsReportedAsRefusedWithItsReasonOnce() throws IOException {
+        try (ScriptedMember member = ScriptedMember.answering(ScriptedMember.unary(ClusterGrpc.getRemoveMethod(), q -> {
+                    // Stands for a refusal that takes longer than the time that is left.
+                    ErrorCode code = Objects.requireNonNull(Context.current().getDeadline())
+                                            .timeRemaining(TimeUnit.MILLISECONDS)
+                                    < 600
+                            ? ErrorCode.DEADLINE_EXCEEDED
+                            : ErrorCode.MEMBERSHIP_BUSY;
+                    throw new StoreException(code, "busy");
+                }));
+                Calls calls = calls(3_000, member.endpoint(), member.endpoint())) {
+            assertThatThrownBy(() -> calls.unary(Methods.remove(), RemoveRequest.getDefaultInstance()))
+                    .isInstanceOfSatisfying(
+                            StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.MEMBERSHIP_BUSY))
+                    .hasMessage("busy");
+        }
+    }
+
+    @Test
     void aChangeWithoutAnIdHasAllTheTimeAtOneMember() throws IOException {
         List<Long> secondsLeft = new CopyOnWriteArrayList<>();
         try (ScriptedMember member = ScriptedMember.answering(
