@@ -7,12 +7,29 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    private final boolean retryable;
+
     public ReplicaException(String message) {
-        super(message);
+        this(message, null, false);
     }
 
     public ReplicaException(String message, @Nullable Throwable cause) {
+        this(message, cause, false);
+    }
+
+    private ReplicaException(String message, @Nullable Throwable cause, boolean retryable) {
         super(message, cause);
+        this.retryable = retryable;
+    }
+
+    /** A failure with no sign that the data is damaged or belongs to someone else, such as too many open files. */
+    public static ReplicaException retryable(String message, @Nullable Throwable cause) {
+        return new ReplicaException(message, cause, true);
+    }
+
+    /** Whether another attempt with the same data may succeed. */
+    public boolean isRetryable() {
+        return retryable;
     }
 
     /** What went wrong, for a message: the cause of a failure that has passed through futures. */

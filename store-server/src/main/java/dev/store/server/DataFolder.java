@@ -1,5 +1,6 @@
 package dev.store.server;
 
+import dev.store.raft.consensus.folder.PrivateDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -22,7 +23,7 @@ final class DataFolder {
      */
     static void check(Path folder) {
         try {
-            Files.createDirectories(folder);
+            PrivateDirectory.prepare(folder);
         } catch (FileAlreadyExistsException e) {
             throw failure(folder, "is a file (expected: a folder)", e);
         } catch (IOException e) {

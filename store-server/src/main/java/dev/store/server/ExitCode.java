@@ -1,5 +1,7 @@
 package dev.store.server;
 
+import dev.store.raft.ReplicaException;
+
 /** How the process ends; docs/operations.md says what to do about each. */
 enum ExitCode {
     /** Stopped on request, or only printed something. */
@@ -27,6 +29,11 @@ enum ExitCode {
     ExitCode(int code, String meaning) {
         this.code = code;
         this.meaning = meaning;
+    }
+
+    /** Supervisors do not restart a node after {@link #DATA_REFUSED}, so it is kept for failures that will not pass. */
+    static ExitCode of(ReplicaException failure) {
+        return failure.isRetryable() ? FAILED : DATA_REFUSED;
     }
 
     int code() {

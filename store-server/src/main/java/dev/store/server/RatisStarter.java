@@ -75,7 +75,7 @@ final class RatisStarter implements ReplicaStarter {
         try {
             return RatisReplica.open(options(settings), parts);
         } catch (ReplicaException e) {
-            ExitCode code = OutOfMemoryWatch.causeOf(e) == null ? ExitCode.DATA_REFUSED : ExitCode.OUT_OF_MEMORY;
+            ExitCode code = OutOfMemoryWatch.causeOf(e) == null ? ExitCode.of(e) : ExitCode.OUT_OF_MEMORY;
             throw new StartFailure(code, String.valueOf(e.getMessage()), e);
         }
     }

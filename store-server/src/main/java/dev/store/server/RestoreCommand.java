@@ -1,6 +1,7 @@
 package dev.store.server;
 
 import dev.store.raft.ReplicaException;
+import dev.store.raft.consensus.folder.PrivateDirectory;
 import dev.store.raft.consensus.snapshot.SnapshotRestore;
 import dev.store.raft.consensus.snapshot.SnapshotRestore.Restored;
 import dev.store.server.settings.ServerSettings;
@@ -84,6 +85,7 @@ final class RestoreCommand {
                     "Users, roles and tokens are those of the backup. Tokens revoked after the backup work again, as do old passwords.");
             out.println("If no administrator can log in, start the member and run: store access recover "
                     + settings.node().data());
+            PrivateDirectory.exposure(settings.node().data()).ifPresent(warning -> out.println("warning: " + warning));
             return ExitCode.OK;
         } catch (ReplicaException e) {
             throw new StartFailure(ExitCode.DATA_REFUSED, String.valueOf(e.getMessage()), e);

@@ -15,8 +15,11 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +59,63 @@ class RestoreCommandTest {
                             .getValue())
                     .isEqualTo(KEY);
         }
+    }
+
+    /** Follows docs/operations.md with the settings file of docs/settings.md. */
+    @Test
+    void aClusterWithoutWritesIsRestoredOntoANewVolumeWithTheDocumentedSettings() throws IOException {
+        Path file = folder.resolve("backup.store");
+        try (TestCluster old = TestCluster.start(folder.resolve("old"), 1, Map.of())) {
+            save(old, file);
+        }
+        Path volume = Files.createDirectories(folder.resolve("new/n1"));
+        Files.createDirectory(volume.resolve("lost+found"));
+        Path config = Files.writeString(folder.resolve("store.yaml"), documentedSettingsWithoutMembers());
+        String[] restore = {
+            "snapshot",
+            "restore",
+            file.toString(),
+            "--config",
+            config.toString(),
+            "--node.data=" + volume,
+            "--cluster.name=new"
+        };
+
+        assertThat(run(restore)).as(printed.toString(StandardCharsets.UTF_8)).isEqualTo(ExitCode.OK);
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(volume)))
+                .isEqualTo("rwx------");
+        assertThat(run("--config", config.toString(), "--cluster.join=true", "--print-config"))
+                .isEqualTo(ExitCode.OK);
+        assertThat(run(restore)).isEqualTo(ExitCode.DATA_REFUSED);
+        assertThat(printed.toString(StandardCharsets.UTF_8)).contains("not empty, it contains IDENTITY");
+        try (TestCluster restored = TestCluster.start(folder.resolve("new"), 1, Map.of("cluster.name", "new"))) {
+            assertThat(restored.node(0)
+                            .kv()
+                            .get(GetRequest.newBuilder().setKey(KEY).build())
+                            .hasEntry())
+                    .isFalse();
+        }
+    }
+
+    @Test
+    void aFailedRestoreLeavesTheVolumeAsItWas() throws IOException {
+        Path file = folder.resolve("other.zip");
+        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(file))) {
+            zip.putNextEntry(new ZipEntry("other"));
+        }
+        Path lostAndFound = Files.createDirectories(folder.resolve("volume/lost+found"));
+
+        assertThat(run("snapshot", "restore", file.toString(), "--node.data=" + folder.resolve("volume")))
+                .isEqualTo(ExitCode.DATA_REFUSED);
+
+        assertThat(printed.toString(StandardCharsets.UTF_8)).contains("no MANIFEST");
+        assertThat(lostAndFound).exists();
+    }
+
+    private static String documentedSettingsWithoutMembers() throws IOException {
+        String page = Files.readString(Path.of("../docs/settings.md"));
+        int start = page.indexOf("node:", page.indexOf("```yaml"));
+        return page.substring(start, page.indexOf("  members:", start));
     }
 
     @Test

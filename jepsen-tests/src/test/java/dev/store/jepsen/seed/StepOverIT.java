@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The steps of the manual, "An entry that ends every member", on nodes that one key ends. */
+/** The steps of the manual, "Crash loop on a bad log entry", on nodes that one key ends. */
 @Timeout(1_800)
 class StepOverIT {
     private static final int FATAL = 70;

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -39,10 +40,22 @@ final class Folder {
         return base.resolve("store").resolve("cluster").toAbsolutePath().normalize();
     }
 
+    /** Creates a directory that only its owner can enter. An existing directory keeps its mode. */
+    static void createPrivate(Path folder) throws IOException {
+        Path parent = folder.toAbsolutePath().getParent();
+        if (parent != null && !Files.isDirectory(parent)) {
+            Files.createDirectories(parent);
+        }
+        if (!Files.isDirectory(folder)) {
+            Files.createDirectories(
+                    folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        }
+    }
+
     /** Makes the folder if need be, and makes sure that something can be written into it. */
     static void requireUsable(Path folder) {
         try {
-            Files.createDirectories(folder);
+            createPrivate(folder);
             Path probe = Files.createTempFile(folder, "probe", "");
             Files.writeString(probe, "written to see whether it can be");
             Files.delete(probe);

@@ -122,7 +122,7 @@ record Plan(Path folder, int size, int basePort, boolean secure) {
             new LocalSecurity(folder).prepare(nodes());
         }
         for (LocalNode node : nodes()) {
-            Files.createDirectories(node.folder());
+            Folder.createPrivate(node.folder());
             Files.writeString(node.config(), config(node));
         }
         Files.writeString(

@@ -232,7 +232,14 @@ public final class RatisReplica implements Replica {
 
     @Override
     public CompletableFuture<SnapshotFile> writeSnapshot(Path file) {
-        return core.housekeeping().writeSnapshot(file);
+        if (core.applied().index() > 0) {
+            return core.housekeeping().writeSnapshot(file);
+        }
+        // Ratis takes no snapshot at index 0, where a cluster stands until its first write.
+        return core.leader()
+                .call(patience, member -> member.propose(ReplicaCore.noOp()))
+                .thenCompose(result -> core.applied().awaitIndex(1, patience))
+                .thenCompose(applied -> core.housekeeping().writeSnapshot(file));
     }
 
     @Override

@@ -9,7 +9,6 @@ import dev.store.raft.consensus.leadership.Leader;
 import dev.store.raft.consensus.leadership.LeaderFailureDetector;
 import dev.store.raft.consensus.leadership.Leadership;
 import dev.store.raft.consensus.leadership.Quorum;
-import dev.store.raft.consensus.log.LogDamage;
 import dev.store.raft.consensus.membership.EmptyStart;
 import dev.store.raft.consensus.membership.FounderRules;
 import dev.store.raft.consensus.membership.Membership;
@@ -31,6 +30,7 @@ import dev.store.raft.consensus.snapshot.SnapshotStore;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.lease.LeaderLeaseKeeper;
 import dev.store.raft.v1.CheckpointLeases;
+import dev.store.raft.v1.Command;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -100,14 +100,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
                 core.close();
             }
             closeQuietly(dataFolder);
-            if (e instanceof ReplicaException refused) {
-                throw refused;
-            }
-            String name = options.self().name();
-            String damage = LogDamage.find(DataFolder.logFolder(options), name);
-            throw new ReplicaException(
-                    "member \"" + name + "\" cannot start: " + (damage == null ? ReplicaException.describe(e) : damage),
-                    e);
+            throw StartChecks.explain(options, e);
         }
     }
 
@@ -213,10 +206,15 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
     }
 
     private CompletableFuture<?> commitNothing() {
-        return proposer.propose(LeaderLeaseKeeper.JOB
+        return proposer.propose(noOp());
+    }
+
+    /** A command that changes nothing. */
+    static Command noOp() {
+        return LeaderLeaseKeeper.JOB
                 .command()
                 .setCheckpointLeases(CheckpointLeases.getDefaultInstance())
-                .build());
+                .build();
     }
 
     private ReadIndex.@Nullable Lead lead() {

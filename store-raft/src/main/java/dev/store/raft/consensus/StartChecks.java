@@ -4,13 +4,19 @@ import dev.store.raft.PeerAddress;
 import dev.store.raft.ReplicaException;
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.consensus.folder.DataFolder;
+import dev.store.raft.consensus.log.LogDamage;
 import dev.store.raft.consensus.log.LogEnd;
 import dev.store.raft.consensus.log.LogTailRepair;
 import dev.store.raft.consensus.log.Quarantine;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
+import dev.store.raft.storage.StorageException;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import org.apache.ratis.io.CorruptedFileException;
+import org.apache.ratis.protocol.exceptions.ChecksumException;
+import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
 /** What is looked at, and mended, before Ratis begins. */
 final class StartChecks {
@@ -21,11 +27,34 @@ final class StartChecks {
         try (ServerSocket probe = new ServerSocket()) {
             probe.bind(PeerAddress.socket(endpoint));
         } catch (IOException e) {
-            throw new ReplicaException(
+            throw ReplicaException.retryable(
                     "raft listen address " + endpoint + ": cannot be listened on: " + e.getMessage()
                             + " (expected: an address of this machine and a port that nobody uses)",
                     e);
         }
+    }
+
+    /** Explains a failed start. It counts as retryable unless the data is known to be damaged or unusable. */
+    static ReplicaException explain(ReplicaOptions options, Exception failure) {
+        if (failure instanceof ReplicaException explained) {
+            return explained;
+        }
+        String name = options.self().name();
+        String damage = LogDamage.find(DataFolder.logFolder(options), name);
+        String message = "member \"" + name + "\" cannot start: "
+                + (damage == null ? ReplicaException.describe(failure) : damage);
+        return damage != null || showsDamage(failure)
+                ? new ReplicaException(message, failure)
+                : ReplicaException.retryable(message, failure);
+    }
+
+    private static boolean showsDamage(Throwable failure) {
+        return Throwables.getCausalChain(failure).stream()
+                .anyMatch(cause -> cause instanceof ChecksumException
+                        || cause instanceof CorruptedFileException
+                        || cause instanceof InvalidProtocolBufferException
+                        || (cause instanceof ReplicaException refused && !refused.isRetryable())
+                        || (cause instanceof StorageException storage && storage.isCorruption()));
     }
 
     /** Repairs the log and finds the snapshots, before Ratis reads either. */

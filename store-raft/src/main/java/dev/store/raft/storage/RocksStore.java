@@ -1,9 +1,9 @@
 package dev.store.raft.storage;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import org.rocksdb.Checkpoint;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
@@ -132,9 +132,9 @@ public final class RocksStore implements OrderedStore {
     @Override
     public void checkpoint(Path folder) {
         acquire();
-        try (Checkpoint checkpoint = Checkpoint.create(db)) {
-            checkpoint.createCheckpoint(folder.toString());
-        } catch (RocksDBException e) {
+        try {
+            Checkpoints.create(db, folder);
+        } catch (RocksDBException | IOException e) {
             throw new StorageException("cannot make a checkpoint in " + folder, e);
         } finally {
             release();

@@ -30,9 +30,9 @@ public record ClusterSettings(String name, UUID id, List<InitialMember> members,
             "members",
             Kind.listOf("members", InitialMember::parse),
             "",
-            "Voters of a new cluster, each name=raftHost:port/clientHost:port, the same list on each of them. Read when"
-                    + " the data folder is empty, and by a member that was started at another address. Empty: a"
-                    + " cluster of this node alone.");
+            "Voters of a new cluster, each name=raftHost:port/clientHost:port, the same list on each of them. A node with an"
+                    + " empty data directory asks them whether it must join as a replacement. Also read by a member that"
+                    + " was started at another address. Empty: a cluster of this node alone.");
     private static final Setting<Boolean> JOIN = SECTION.setting(
             "join",
             Kind.SWITCH,
@@ -83,7 +83,8 @@ public record ClusterSettings(String name, UUID id, List<InitialMember> members,
                 !endpoint.isWildcard(),
                 setting,
                 endpoint,
-                "an address that others can connect to, as the listen address stands for all of this machine's");
+                "an address that others can connect to; set it when the listen address is a wildcard and cluster.members does"
+                        + " not list this node");
         return endpoint;
     }
 

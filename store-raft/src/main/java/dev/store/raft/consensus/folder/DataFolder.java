@@ -6,14 +6,17 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +37,11 @@ public final class DataFolder implements AutoCloseable {
     public static final String DIVERGED = "DIVERGED";
 
     private static final Logger LOG = LoggerFactory.getLogger(DataFolder.class);
+
+    /** A process that is stopping releases its ports a moment before the lock. */
+    private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final long LOCK_RETRY_NANOS = 50_000_000;
 
     private final FileChannel channel;
 
@@ -83,17 +91,21 @@ public final class DataFolder implements AutoCloseable {
     public static DataFolder open(ReplicaOptions options, Clock clock) {
         Path folder = options.dataFolder();
         try {
-            Files.createDirectories(folder);
+            PrivateDirectory.prepare(folder);
             FileChannel channel = lock(folder);
             try {
                 check(options, clock);
+                PrivateDirectory.exposure(folder).ifPresent(LOG::warn);
                 return new DataFolder(channel);
             } catch (IOException | RuntimeException e) {
                 channel.close();
                 throw e;
             }
         } catch (IOException e) {
-            throw new ReplicaException("data folder " + folder + ": cannot be used: " + e, e);
+            String message = "data folder " + folder + ": cannot be used: " + e;
+            throw e instanceof CharacterCodingException
+                    ? new ReplicaException(message, e)
+                    : ReplicaException.retryable(message, e);
         }
     }
 
@@ -103,6 +115,11 @@ public final class DataFolder implements AutoCloseable {
         FileLock lock = null;
         try {
             lock = channel.tryLock();
+            long deadline = System.nanoTime() + LOCK_TIMEOUT.toNanos();
+            while (lock == null && System.nanoTime() < deadline) {
+                LockSupport.parkNanos(LOCK_RETRY_NANOS);
+                lock = channel.tryLock();
+            }
         } catch (OverlappingFileLockException e) {
             // Another replica in this very process.
         }

@@ -39,7 +39,8 @@ public final class LogDamage {
             }
             return null;
         } catch (IOException e) {
-            return "the log in " + logFolder + " cannot be read: " + e;
+            // A file that cannot be opened right now is not known to be damaged.
+            return null;
         }
     }
 

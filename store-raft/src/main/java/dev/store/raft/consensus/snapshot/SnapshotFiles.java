@@ -2,6 +2,7 @@ package dev.store.raft.consensus.snapshot;
 
 import dev.store.raft.consensus.folder.Folders;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -47,7 +48,9 @@ final class SnapshotFiles {
     private static void link(Path file, Path target) throws IOException {
         try {
             Files.createLink(target, file);
-        } catch (UnsupportedOperationException e) {
+        } catch (UnsupportedOperationException | FileSystemException e) {
+            // No hard links on this file system, or the two paths are on different ones. Any other cause fails the copy
+            // too.
             Files.copy(file, target, StandardCopyOption.COPY_ATTRIBUTES);
         }
     }

@@ -3,12 +3,14 @@ package dev.store.raft.consensus.snapshot;
 import dev.store.raft.ReplicaException;
 import dev.store.raft.consensus.folder.DataFolder;
 import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.folder.PrivateDirectory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.List;
 import java.util.UUID;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
@@ -50,21 +52,35 @@ public final class SnapshotRestore {
     public static Restored restore(Path file, String member, UUID groupId, Path dataFolder, Clock clock) {
         Path folder = dataFolder.toAbsolutePath().normalize();
         try {
-            if (!Folders.list(folder).isEmpty()) {
-                throw new ReplicaException("data folder " + folder + ": not empty (expected: an empty or new folder)");
+            List<Path> found = PrivateDirectory.contents(folder);
+            if (!found.isEmpty()) {
+                throw new ReplicaException("data folder " + folder + ": not empty, it contains "
+                        + found.get(0).getFileName() + (found.size() > 1 ? " and " + (found.size() - 1) + " more" : "")
+                        + " (expected: an empty or new folder)");
             }
-            Files.createDirectories(folder);
+            PrivateDirectory.prepare(folder);
             try (ZipFile zip = new ZipFile(file.toFile())) {
                 return extract(zip, member, groupId, folder, clock);
-            } catch (ZipException e) {
-                throw new ReplicaException(
-                        "snapshot " + file + ": not a snapshot file, or cut short: " + e.getMessage(), e);
             } catch (IOException | RuntimeException e) {
-                Folders.delete(folder);
+                deleteContents(folder, e);
                 throw e;
             }
+        } catch (ZipException e) {
+            throw new ReplicaException(
+                    "snapshot " + file + ": not a snapshot file, or cut short: " + e.getMessage(), e);
         } catch (IOException e) {
             throw new ReplicaException("snapshot " + file + ": cannot be restored to " + folder + ": " + e, e);
+        }
+    }
+
+    /** The directory itself stays, because it may be a mount point. */
+    private static void deleteContents(Path folder, Exception failure) {
+        try {
+            for (Path entry : PrivateDirectory.contents(folder)) {
+                Folders.delete(entry);
+            }
+        } catch (IOException e) {
+            failure.addSuppressed(e);
         }
     }
 

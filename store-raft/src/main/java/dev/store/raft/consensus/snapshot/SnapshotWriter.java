@@ -88,10 +88,12 @@ public final class SnapshotWriter {
     private SnapshotFile pack(Path file) {
         SnapshotStore.Snapshot snapshot = snapshots.latest();
         if (snapshot == null) {
-            throw failed("nothing was applied yet", null);
+            throw new StoreException(
+                    ErrorCode.NOT_READY,
+                    "snapshot not written: this member has no state yet; try again when it is ready");
         }
         Path linked = options.dataFolder().resolve("snapshots-tmp").resolve("export-" + exports.incrementAndGet());
-        try {
+        try (SnapshotPins.Pin pin = snapshots.pins().pin(snapshot.position())) {
             // Links of our own: the snapshot itself may be replaced by a newer one meanwhile.
             Folders.delete(linked);
             Files.createDirectories(linked);

@@ -1,0 +1,32 @@
+package dev.store.raft.consensus.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import dev.store.raft.consensus.folder.Folders;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SnapshotFilesTest {
+    private static final Path OTHER_FILE_SYSTEM = Path.of("/dev/shm");
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void tablesAreCopiedWhereTheyCannotBeLinked() throws IOException {
+        assumeThat(Files.isWritable(OTHER_FILE_SYSTEM)).isTrue();
+        Files.writeString(folder.resolve("000001.sst"), "table");
+        Path target = Files.createTempDirectory(OTHER_FILE_SYSTEM, "store-test");
+        try {
+            SnapshotFiles.copyState(folder, target);
+
+            assertThat(target.resolve("000001.sst")).hasContent("table");
+        } finally {
+            Folders.delete(target);
+        }
+    }
+}
