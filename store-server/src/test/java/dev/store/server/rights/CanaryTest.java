@@ -132,9 +132,11 @@ class CanaryTest {
                     "GET /sd/prometheus",
                     "dns theirs.service.store.");
             canaries.update();
-            awaitDelivery();
 
-            assertThat(marked(probes).map(Probes.Probe::route).distinct()).containsAll(routes);
+            for (String route : routes) {
+                TestCluster.await("the marker in a response of " + route, () -> probes.stream()
+                        .anyMatch(probe -> probe.route().equals(route) && Canaries.isMarked(probe.received())));
+            }
             assertThat(containing(probes, "names nothing that a permission"))
                     .as("routes that check no permission")
                     .isEmpty();
