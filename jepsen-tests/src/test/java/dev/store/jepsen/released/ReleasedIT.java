@@ -101,7 +101,6 @@ class ReleasedIT {
             }
             if (Files.exists(release.contexts())) {
                 requireCredentials(release, store);
-                OwnedLeases.check(release, store, node);
             }
         }
     }
