@@ -1,6 +1,7 @@
 package dev.store.server.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.AccessAction;
@@ -11,6 +12,7 @@ import dev.store.api.v1.Quota;
 import dev.store.api.v1.QuotasGrpc;
 import dev.store.api.v1.SetQuotaRequest;
 import dev.store.server.consul.ConsulClient.Answer;
+import dev.store.server.testing.RawHttp;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestRights;
 import java.io.IOException;
@@ -226,7 +228,7 @@ class ConsulTeamsTest {
     }
 
     @Test
-    void aKeyThatIsNotUtf8IsRefused() {
+    void aKeyThatIsNotUtf8IsRefused() throws IOException {
         ConsulClient root = as("root", 0);
 
         assertThat(root.put("kv/a%FFb", "1").status()).isEqualTo(400);
@@ -235,6 +237,12 @@ class ConsulTeamsTest {
                         .status())
                 .isEqualTo(400);
         isTrue(root.put("kv/a%EF%BF%BDb", "1"));
+
+        // Bytes that the client did not escape.
+        assertThatThrownBy(() -> Percent.path("aÿb")).hasMessageContaining("UTF-8");
+        assertThat(new RawHttp(cluster.node(0)).answer("PUT", "/v1/kv/grün", "root", "1"))
+                .contains(" 200 ");
+        ok(root.get("kv/gr%C3%BCn"));
     }
 
     private static void limit(Quota.Builder quota) {
