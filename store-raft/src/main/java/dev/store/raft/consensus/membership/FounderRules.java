@@ -44,7 +44,9 @@ public final class FounderRules {
     public static List<String> mayStartEmpty(RaftServer.Division division, Appenders appenders) {
         RaftConfiguration configuration = division.getRaftConf();
         RaftPeerId leader = division.getInfo().getLeaderId();
-        boolean firstWriter = leader != null && noWritesBeforeCurrentTerm(division);
+        // Without a leader, the current term is over too.
+        boolean noEarlierWrites =
+                noWritesBefore(division, division.getInfo().getCurrentTerm() + (leader == null ? 1 : 0));
         boolean twoVoters = configuration.getCurrentPeers().size() == 2
                 && configuration.getPreviousPeers().isEmpty()
                 && configuration.getPeer(division.getId()) != null;
@@ -52,22 +54,22 @@ public final class FounderRules {
         return configuration.getCurrentPeers().stream()
                 .map(RaftPeer::getId)
                 .filter(id -> !id.equals(division.getId()) && RaftIds.isName(id.toString()))
-                .filter(id ->
-                        twoVoters || (firstWriter && (leads ? appenders.neverAcknowledged(id) : !id.equals(leader))))
+                .filter(id -> twoVoters
+                        || (noEarlierWrites && (leads ? appenders.neverAcknowledged(id) : !id.equals(leader))))
                 .map(RaftPeerId::toString)
                 .toList();
     }
 
     /** Each leader starts its term with one entry that changes nothing, so a write shows as a second entry of a term. */
-    private static boolean noWritesBeforeCurrentTerm(RaftServer.Division division) {
+    private static boolean noWritesBefore(RaftServer.Division division, long term) {
         long previousTerm = 0;
         for (int index = 0; index < MAX_IDLE_TERMS; index++) {
             TermIndex entry = division.getRaftLog().getTermIndex(index);
             if (entry == null) {
-                // Either the log was purged, or a follower has not received the leader's first entry yet.
+                // Either the start of the log was purged, or this is its end.
                 return index > 0;
             }
-            if (entry.getTerm() == division.getInfo().getCurrentTerm()) {
+            if (entry.getTerm() >= term) {
                 return true;
             }
             if (entry.getTerm() == previousTerm) {
@@ -90,22 +92,26 @@ public final class FounderRules {
         if (withLog.stream().anyMatch(other -> !other.mayStartEmpty().contains(self))) {
             return Verdict.REPLACEMENT;
         }
-        // This many members intersect every majority even without this node.
-        int needed = founders - founders / 2;
-        for (Following other : withLog) {
-            // A follower does not know what its leader has received.
-            if (other.leader().isEmpty()
-                    && withLog.stream()
-                                    .filter(any -> any.term() == other.term())
-                                    .count()
-                            >= needed) {
-                return Verdict.FOUNDER;
-            }
+        if (founders == 2 ? !withLog.isEmpty() : hasConfirmedLeader(founders, withLog)) {
+            return Verdict.FOUNDER;
         }
         // A member that has just installed a snapshot has a leader but no log.
         return withLog.isEmpty()
                         && responses.stream().allMatch(other -> other.leader().isEmpty())
                 ? Verdict.NO_CLUSTER_SEEN
                 : Verdict.INCONCLUSIVE;
+    }
+
+    /** Only the leader knows what it has received, so its own response must be among the others. */
+    private static boolean hasConfirmedLeader(int founders, List<Following> responses) {
+        // This many members, with the leader, intersect every majority even without the asking node.
+        int needed = founders - founders / 2;
+        return responses.stream()
+                .anyMatch(leader -> 1
+                                + responses.stream()
+                                        .filter(other -> other.term() == leader.term()
+                                                && other.leader().equals(leader.member()))
+                                        .count()
+                        >= needed);
     }
 }

@@ -34,6 +34,12 @@ class FounderRulesTest {
     }
 
     @Test
+    void electionInAClusterWithoutWritesIsWaitedFor() {
+        Following candidate = new Following("n2", 1, "", 0, 1, 0, List.of("me"));
+        assertThat(verdict(3, LEADER, candidate)).isEqualTo(Verdict.INCONCLUSIVE);
+    }
+
+    @Test
     void oneObjectionMakesAReplacement() {
         Following objects = FOLLOWER.withMayStartEmpty(List.of());
         assertThat(verdict(3, objects)).isEqualTo(Verdict.REPLACEMENT);
