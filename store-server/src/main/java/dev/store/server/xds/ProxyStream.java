@@ -15,7 +15,7 @@ import dev.store.server.edge.Unread;
 import dev.store.server.gray.Instance;
 import dev.store.server.xds.ResourceName.Place;
 import dev.store.server.xds.v3.Node;
-import io.envoyproxy.envoy.service.discovery.v3.AggregatedDiscoveryServiceGrpc;
+import dev.store.server.xds.v3.AggregatedDiscoveryServiceGrpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.EnumMap;
