@@ -479,12 +479,12 @@
             <includes>
               <include>**/*Test.java</include>
             </includes>
-            <!-- Most of a cluster's test is waiting: for elections, leases, Ratis to end. Two JVMs wait at once. -->
-            <forkCount>2</forkCount>
+            <!-- Most of a cluster's test is waiting: for elections, leases, Ratis to end. Three JVMs wait at once. -->
+            <forkCount>3</forkCount>
             <systemPropertyVariables>
               <!-- The seeds of failed properties are tried first by the next run; they are no part of the sources. -->
               <jqwik.database>target/jqwik-database-${surefire.forkNumber}</jqwik.database>
-              <!-- 1 or 2: each JVM takes its ports from a range of its own. -->
+              <!-- 1 to 3: each JVM takes its ports from a range of its own. -->
               <test.fork>${surefire.forkNumber}</test.fork>
             </systemPropertyVariables>
           </configuration>
