@@ -99,12 +99,19 @@ public final class DurableAppends {
                 if (failure != null) {
                     result.completeExceptionally(failure);
                 } else {
-                    completed(new Acknowledgement(reply, write, result), wrote);
+                    completed(new Acknowledgement(inTermOf(request, reply), write, result), wrote);
                 }
             });
         } catch (IOException | RuntimeException e) {
             result.completeExceptionally(e);
         }
+    }
+
+    /** Ratis accepts a new leader's first request in that leader's term, but puts the previous term into the reply. */
+    private static AppendEntriesReplyProto inTermOf(AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
+        return reply.getResult() == AppendResult.SUCCESS && reply.getTerm() < request.getLeaderTerm()
+                ? reply.toBuilder().setTerm(request.getLeaderTerm()).build()
+                : reply;
     }
 
     private void completed(Acknowledgement acknowledgement, boolean wrote) {

@@ -75,6 +75,23 @@ class DurableAppendsTest {
     }
 
     @Test
+    void theRequestThatBringsANewTermIsAcknowledged() {
+        var reply = send(2, 11);
+        follower.term = 2;
+        follower.flushIndex = 11;
+        follower.replies
+                .get(0)
+                .complete(AppendEntriesReplyProto.newBuilder()
+                        .setResult(AppendResult.SUCCESS)
+                        .setTerm(1)
+                        .setMatchIndex(11)
+                        .build());
+
+        assertThat(reply.getNow(null).getResult()).isEqualTo(AppendResult.SUCCESS);
+        assertThat(reply.getNow(null).getMatchIndex()).isEqualTo(11);
+    }
+
+    @Test
     void aWriteThatASnapshotHasDiscardedDoesNotBlockLaterOnes() {
         var unused = send(1, 11);
         var later = send(1, 51);
