@@ -200,6 +200,9 @@ final class Reconfiguration {
                             keepMoving(change, started);
                             if (started != null && started.isStuck(responseTimeout) && !change.isDone()) {
                                 var unused = started.abort(null);
+                                // The node may have moved to another address of its name; the next attempt must find
+                                // it.
+                                raft.routes().reconnect(started.joiner().getId());
                             }
                         }
                     });
