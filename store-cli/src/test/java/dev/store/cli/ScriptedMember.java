@@ -89,11 +89,32 @@ public final class ScriptedMember implements AutoCloseable {
                     observer.onError(GrpcErrors.toGrpc(e));
                 }
             };
+            if (method.getType() == MethodDescriptor.MethodType.BIDI_STREAMING) {
+                service.addMethod(method, ServerCalls.asyncBidiStreamingCall(observer -> eachRequest(call, observer)));
+                return;
+            }
             service.addMethod(
                     method.toBuilder()
                             .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
                             .build(),
                     ServerCalls.asyncServerStreamingCall(call));
+        }
+
+        /** Runs the script as soon as a request arrives, because the client of a bidirectional stream keeps its side open. */
+        private StreamObserver<Q> eachRequest(
+                ServerCalls.ServerStreamingMethod<Q, R> call, StreamObserver<R> observer) {
+            return new StreamObserver<>() {
+                @Override
+                public void onNext(Q request) {
+                    call.invoke(request, observer);
+                }
+
+                @Override
+                public void onError(Throwable failure) {}
+
+                @Override
+                public void onCompleted() {}
+            };
         }
     }
 

@@ -101,6 +101,7 @@ final class ConfigWatch extends StreamCommand {
     private final class Printer implements ConfigListener {
         final CompletableFuture<Boolean> done = new CompletableFuture<>();
         private volatile @Nullable StoreException interruption;
+        private volatile boolean begun;
         private long printed;
 
         void awaitBegun(ConfigSubscriber subscriber) {
@@ -108,6 +109,7 @@ final class ConfigWatch extends StreamCommand {
                 CompletableFuture.anyOf(subscriber.begun(), done)
                         .orTimeout(cluster.timeoutMillis(), java.util.concurrent.TimeUnit.MILLISECONDS)
                         .join();
+                begun = true;
             } catch (CompletionException e) {
                 if (!(e.getCause() instanceof java.util.concurrent.TimeoutException)) {
                     throw e;
@@ -140,6 +142,15 @@ final class ConfigWatch extends StreamCommand {
 
         @Override
         public void onInterrupted(StoreException cause) {
+            if (done.isDone()) {
+                return;
+            }
+            if (!begun && ExitCode.of(cause.code()) == ExitCode.DENIED) {
+                // The library retries until a permission is granted; a command that has just started should not wait
+                // for that.
+                done.completeExceptionally(cause);
+                return;
+            }
             interruption = cause;
             context.err().println("store: interrupted: " + cause.getMessage());
         }

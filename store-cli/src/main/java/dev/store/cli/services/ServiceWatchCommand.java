@@ -77,6 +77,7 @@ final class ServiceWatchCommand extends StreamCommand {
 
     private final class Printer implements ServiceListener {
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
+        private volatile boolean begun;
         private long lines;
 
         @Override
@@ -91,6 +92,7 @@ final class ServiceWatchCommand extends StreamCommand {
 
         @Override
         public void onComplete(long revision) {
+            begun = true;
             if (cluster.json()) {
                 print(new Json()
                         .object()
@@ -103,7 +105,8 @@ final class ServiceWatchCommand extends StreamCommand {
 
         @Override
         public void onInterrupted(StoreException cause) {
-            if (ExitCode.of(cause.code()) == ExitCode.USAGE) {
+            int exit = ExitCode.of(cause.code());
+            if (exit == ExitCode.USAGE || (exit == ExitCode.DENIED && !begun)) {
                 // Asked again, members would say the same.
                 ended.completeExceptionally(cause);
                 return;

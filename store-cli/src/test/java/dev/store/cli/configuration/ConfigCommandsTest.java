@@ -354,4 +354,15 @@ class ConfigCommandsTest {
             assertThat(promote.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
         }
     }
+
+    @Test
+    void watchWithoutPermissionFailsAtOnce() throws IOException {
+        try (ScriptedMember member = ScriptedMember.answering(
+                ScriptedMember.refused(ConfigGrpc.getSubscribeMethod(), ErrorCode.PERMISSION_DENIED, "no role"))) {
+            CommandRun run = CommandRun.against(member.endpoint()).run("config", "watch");
+
+            assertThat(run.exitCode()).isEqualTo(ExitCode.DENIED);
+            assertThat(run.err()).containsOnlyOnce("no role").doesNotContain("interrupted");
+        }
+    }
 }

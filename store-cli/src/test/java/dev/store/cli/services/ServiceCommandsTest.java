@@ -410,4 +410,15 @@ class ServiceCommandsTest {
             assertThat(run.err()).contains("service: \"bad name\"").doesNotContain("goes on by itself");
         }
     }
+
+    @Test
+    void watchWithoutPermissionFailsAtOnce() throws IOException {
+        try (ScriptedMember member = ScriptedMember.answering(ScriptedMember.refused(
+                DiscoveryGrpc.getWatchServicesMethod(), ErrorCode.PERMISSION_DENIED, "no role"))) {
+            CommandRun run = CommandRun.against(member.endpoint()).run("service", "watch", "pay");
+
+            assertThat(run.exitCode()).isEqualTo(ExitCode.DENIED);
+            assertThat(run.err()).containsOnlyOnce("no role").doesNotContain("interrupted");
+        }
+    }
 }
