@@ -19,12 +19,15 @@ import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.api.v1.ConfigSubscription;
 import dev.store.api.v1.Delete;
 import dev.store.api.v1.DiscoveryGrpc;
+import dev.store.api.v1.EnterBarrierRequest;
 import dev.store.api.v1.Grant;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.KeySelector;
+import dev.store.api.v1.LeaseGrantRequest;
+import dev.store.api.v1.LeaseGrpc;
 import dev.store.api.v1.ListQuotasRequest;
 import dev.store.api.v1.LocksGrpc;
 import dev.store.api.v1.NamespaceUse;
@@ -145,6 +148,32 @@ class FullNamespaceTest extends OneNode {
                         .getHeader()
                         .getRevision())
                 .isPositive();
+    }
+
+    @Test
+    void aBarrierOpensAlthoughItsLastPartyFillsTheNamespace() {
+        txn(Txn.newBuilder().addThen(put("a", "1")));
+        long lease = LeaseGrpc.newBlockingStub(root)
+                .grant(LeaseGrantRequest.newBuilder()
+                        .setNamespace(namespace)
+                        .setTtlMs(60_000)
+                        .build())
+                .getLeaseId();
+        fill();
+        long keys = usage().getKeys() + 1;
+        limit(Quota.newBuilder().setKeys(keys));
+
+        var unused = LocksGrpc.newBlockingStub(root)
+                .enterBarrier(EnterBarrierRequest.newBuilder()
+                        .setNamespace(namespace)
+                        .setName("start")
+                        .setOwner("only")
+                        .setLeaseId(lease)
+                        .setParties(1)
+                        .setWaitMs(10_000)
+                        .build());
+
+        TestCluster.await("the open barrier is stored beyond the quota", () -> usage().getKeys() > keys);
     }
 
     @Test
