@@ -294,7 +294,7 @@ final class KeepAlives {
                     lease.renewed(result.getTtlMs() * 1_000_000L, batch.sentNanos());
                 } else {
                     kept.remove(lease);
-                    lease.lose(KeptLease.notFound(lease.id()));
+                    lease.lose(result.getDenied() ? KeptLease.denied(lease.id()) : KeptLease.notFound(lease.id()));
                 }
             }
         }
@@ -318,8 +318,24 @@ final class KeepAlives {
         if (slow.remove(from)) {
             underWay.removeIf(batch -> batch.on() == from);
         } else if (from == stream) {
+            if (cause.code() == ErrorCode.PERMISSION_DENIED) {
+                sendLast(oldestOn(from));
+            }
             lost(from, cause);
             underWay.removeIf(batch -> batch.on() == from);
+        }
+    }
+
+    /** A denied message closes the stream, so from now on the messages of other namespaces go ahead of it. */
+    private void sendLast(@Nullable Batch denied) {
+        if (denied != null) {
+            for (List<KeptLease> leases : denied.leases().values()) {
+                for (KeptLease lease : leases) {
+                    if (kept.remove(lease)) {
+                        kept.add(lease);
+                    }
+                }
+            }
         }
     }
 

@@ -144,6 +144,12 @@ final class KeptLease implements Lease {
         }
     }
 
+    static StoreException denied(long id) {
+        return new StoreException(
+                ErrorCode.PERMISSION_DENIED,
+                "this client may not renew lease " + id + " (expected: a lease of its own, or the roles of the owner)");
+    }
+
     static StoreException notFound(long id) {
         return new StoreException(
                 ErrorCode.LEASE_NOT_FOUND, "lease: " + id + " (expected: one that exists; it has ended)");

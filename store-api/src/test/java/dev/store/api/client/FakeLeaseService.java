@@ -72,6 +72,7 @@ final class FakeLeaseService extends LeaseGrpc.LeaseImplBase {
     private final State state;
     private final List<LeaseKeepAliveRequest> messages = new ArrayList<>();
     private final Set<StreamObserver<LeaseKeepAliveResponse>> streams = new HashSet<>();
+    private final Set<Long> denied = new HashSet<>();
     private int opened;
     private int answeredLate;
     private boolean silent;
@@ -84,6 +85,11 @@ final class FakeLeaseService extends LeaseGrpc.LeaseImplBase {
     synchronized FakeLeaseService silent(boolean wanted) {
         silent = wanted;
         return this;
+    }
+
+    /** Denies a lease as a member does: in its result, or by closing the stream if a message has no other lease. */
+    synchronized void deny(long id) {
+        denied.add(id);
     }
 
     /** Answers each message so much later. */
@@ -177,11 +183,15 @@ final class FakeLeaseService extends LeaseGrpc.LeaseImplBase {
 
     private synchronized void received(LeaseKeepAliveRequest request, StreamObserver<LeaseKeepAliveResponse> out) {
         messages.add(request);
-        if (!silent && streams.contains(out)) {
+        if (denied.containsAll(request.getLeaseIdsList()) && streams.remove(out)) {
+            out.onError(Status.PERMISSION_DENIED.asRuntimeException());
+        } else if (!silent && streams.contains(out)) {
             LeaseKeepAliveResponse.Builder response = LeaseKeepAliveResponse.newBuilder();
             for (long id : request.getLeaseIdsList()) {
-                response.addResults(
-                        LeaseKeepAliveResult.newBuilder().setLeaseId(id).setTtlMs(state.renew(id)));
+                response.addResults(LeaseKeepAliveResult.newBuilder()
+                        .setLeaseId(id)
+                        .setDenied(denied.contains(id))
+                        .setTtlMs(denied.contains(id) ? 0 : state.renew(id)));
             }
             answer(out, response.build());
         }

@@ -79,6 +79,31 @@ class KeepAliveTest {
     }
 
     @Test
+    void onlyTheDeniedLeaseOfAMessageIsLost() {
+        Lease denied = client.leases().open(Duration.ofSeconds(6)).join();
+        Lease own = client.leases().open(Duration.ofSeconds(6)).join();
+        first.deny(denied.id());
+        second.deny(denied.id());
+
+        assertThat(denied.lost().join().code()).isEqualTo(ErrorCode.PERMISSION_DENIED);
+        assertThat(own.remaining()).isGreaterThan(Duration.ofSeconds(1));
+    }
+
+    @Test
+    void aDeniedLeaseDoesNotHoldUpTheLeasesOfAnotherNamespace() {
+        Lease denied = client.leases().open(Duration.ofSeconds(8)).join();
+        first.deny(denied.id());
+        second.deny(denied.id());
+        Lease own = client.namespace("payments")
+                .leases()
+                .open(Duration.ofSeconds(4))
+                .join();
+
+        assertThat(denied.lost().join().code()).isEqualTo(ErrorCode.PERMISSION_DENIED);
+        assertThat(own.lost()).isNotDone();
+    }
+
+    @Test
     void aBrokenStreamIsReplacedBeforeALeaseCanEnd() throws Exception {
         Lease lease = client.leases().open(Duration.ofSeconds(6)).join();
         first.await(() -> first.messages().size() == 1);

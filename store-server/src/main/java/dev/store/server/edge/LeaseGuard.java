@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -51,23 +52,38 @@ public final class LeaseGuard {
     }
 
     /**
-     * Renews leases. If some of them are denied, the others are still renewed before the request fails.
+     * The outcome of renewing several leases.
      *
-     * @param method the full name of the gRPC method, for reports in observe mode
+     * @param reply has the leases that were not denied, in the order of the request
+     * @param denied the ids of the others
      */
-    public CompletableFuture<KeepAliveReply> keepAlive(Caller caller, String method, List<Long> leaseIds) {
+    public record Renewals(KeepAliveReply reply, Set<Long> denied) {}
+
+    /**
+     * Renews one lease, or fails if the caller may not.
+     *
+     * @param method the full name of the gRPC method, for reports of denials
+     */
+    public CompletableFuture<KeepAliveReply> keepAlive(Caller caller, String method, long leaseId) {
+        return keepAliveAllowed(caller, method, List.of(leaseId)).thenApply(Renewals::reply);
+    }
+
+    /** Renews the leases that the caller may renew. Fails only if all are denied, so that a denial costs a client no other lease. */
+    public CompletableFuture<Renewals> keepAliveAllowed(Caller caller, String method, List<Long> leaseIds) {
         Check check = (access, lease) -> access.demandRenewal(lease, replica.leaseKeys(lease.id()));
         return denials(caller, method, leaseIds, check).thenCompose(denied -> {
-            if (denied.isEmpty()) {
-                return replica.keepAlive(caller.namespace(), leaseIds);
+            List<Long> allowed = leaseIds;
+            if (!denied.isEmpty()) {
+                StoreException first = denied.values().iterator().next();
+                allowed =
+                        leaseIds.stream().filter(id -> !denied.containsKey(id)).toList();
+                if (allowed.isEmpty()) {
+                    return CompletableFuture.failedFuture(first);
+                }
+                gate.reportDenial(caller, method, first, true);
             }
-            StoreException first = denied.values().iterator().next();
-            List<Long> allowed =
-                    leaseIds.stream().filter(id -> !denied.containsKey(id)).toList();
-            return allowed.isEmpty()
-                    ? CompletableFuture.failedFuture(first)
-                    : replica.keepAlive(caller.namespace(), allowed)
-                            .thenCompose(renewed -> CompletableFuture.failedFuture(first));
+            return replica.keepAlive(caller.namespace(), allowed)
+                    .thenApply(reply -> new Renewals(reply, denied.keySet()));
         });
     }
 

@@ -31,7 +31,6 @@ import dev.store.server.etcd.v3.LeaseTimeToLiveResponse;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import java.security.SecureRandom;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** etcd's lease service. Times are whole seconds here. */
@@ -107,8 +106,7 @@ final class EtcdLeases implements BindableService {
             return CompletableFuture.completedFuture(
                     alive(request, parts.replica().info().revision(), 0));
         }
-        return guard.keepAlive(
-                        caller, LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName(), List.of(request.getID()))
+        return guard.keepAlive(caller, LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName(), request.getID())
                 .thenApply(reply -> renewed(request, reply));
     }
 

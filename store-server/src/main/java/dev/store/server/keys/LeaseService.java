@@ -25,7 +25,7 @@ import dev.store.raft.keyspace.Requests;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.GrantLease;
-import dev.store.raft.v1.KeepAliveReply;
+import dev.store.raft.v1.RenewedLease;
 import dev.store.raft.v1.RevokeLease;
 import dev.store.raft.v1.TimeToLiveReply;
 import dev.store.server.edge.CallTime;
@@ -39,6 +39,7 @@ import dev.store.server.edge.ShownLeases;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import java.security.SecureRandom;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -97,17 +98,22 @@ public final class LeaseService implements BindableService {
 
     private CompletableFuture<LeaseKeepAliveResponse> keepAlive(Caller caller, LeaseKeepAliveRequest request) {
         Requests.keepAlive(request.getLeaseIdsList());
-        return guard.keepAlive(caller, LeaseGrpc.getKeepAliveMethod().getFullMethodName(), request.getLeaseIdsList())
-                .thenApply(this::renewed);
+        return guard.keepAliveAllowed(
+                        caller, LeaseGrpc.getKeepAliveMethod().getFullMethodName(), request.getLeaseIdsList())
+                .thenApply(renewals -> renewed(request, renewals));
     }
 
-    private LeaseKeepAliveResponse renewed(KeepAliveReply reply) {
-        LeaseKeepAliveResponse.Builder response =
-                LeaseKeepAliveResponse.newBuilder().setHeader(headers.at(reply.getRevision()));
-        reply.getLeasesList()
-                .forEach(lease -> response.addResults(LeaseKeepAliveResult.newBuilder()
-                        .setLeaseId(lease.getLeaseId())
-                        .setTtlMs(lease.getTtlMs())));
+    private LeaseKeepAliveResponse renewed(LeaseKeepAliveRequest request, LeaseGuard.Renewals renewals) {
+        LeaseKeepAliveResponse.Builder response = LeaseKeepAliveResponse.newBuilder()
+                .setHeader(headers.at(renewals.reply().getRevision()));
+        Iterator<RenewedLease> renewed = renewals.reply().getLeasesList().iterator();
+        for (long id : request.getLeaseIdsList()) {
+            boolean denied = renewals.denied().contains(id);
+            response.addResults(LeaseKeepAliveResult.newBuilder()
+                    .setLeaseId(id)
+                    .setDenied(denied)
+                    .setTtlMs(denied ? 0 : renewed.next().getTtlMs()));
+        }
         return response.build();
     }
 

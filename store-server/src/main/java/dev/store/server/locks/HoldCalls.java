@@ -19,7 +19,6 @@ import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.Requests;
 import dev.store.raft.v1.LockWaiterRecord;
 import dev.store.server.records.Maker;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -89,7 +88,7 @@ final class HoldCalls {
                     .keepAlive(
                             caller,
                             LocksGrpc.getRenewLockMethod().getFullMethodName(),
-                            List.of(entry.keyRecord().leaseId()))
+                            entry.keyRecord().leaseId())
                     .thenApply(reply -> {
                         long ttlMs = reply.getLeases(0).getTtlMs();
                         if (ttlMs == 0) {

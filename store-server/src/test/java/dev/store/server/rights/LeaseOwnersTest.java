@@ -2,6 +2,7 @@ package dev.store.server.rights;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.AccessAction;
@@ -20,6 +21,7 @@ import dev.store.api.v1.LeaseGrantRequest;
 import dev.store.api.v1.LeaseGrpc;
 import dev.store.api.v1.LeaseInfo;
 import dev.store.api.v1.LeaseKeepAliveRequest;
+import dev.store.api.v1.LeaseKeepAliveResult;
 import dev.store.api.v1.LeaseListRequest;
 import dev.store.api.v1.LeaseTimeToLiveRequest;
 import dev.store.api.v1.LockRequest;
@@ -34,6 +36,7 @@ import dev.store.server.http.Calls;
 import dev.store.server.testing.OneNode;
 import dev.store.server.testing.TestRights;
 import io.grpc.Channel;
+import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -72,6 +75,30 @@ class LeaseOwnersTest extends OneNode {
         assertThat(keepAlive(a, held.getLeaseId())).isPositive();
         assertThat(etcdKeepAlive(a, held.getLeaseId())).isPositive();
         assertThat(keepAlive(rights.as("root"), held.getLeaseId())).isPositive();
+    }
+
+    @Test
+    void aDeniedLeaseDoesNotFailTheOtherLeasesOfItsRequest() {
+        long foreign = lease(a);
+        long own = lease(b);
+        long missing = 1;
+        LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder()
+                .addAllLeaseIds(List.of(foreign, own, missing, own, foreign))
+                .build();
+        long denialsBefore = observed();
+
+        assertThat(Calls.call(b, LeaseGrpc.getKeepAliveMethod(), request).join().getResultsList())
+                .extracting(
+                        LeaseKeepAliveResult::getLeaseId,
+                        LeaseKeepAliveResult::getTtlMs,
+                        LeaseKeepAliveResult::getDenied)
+                .containsExactly(
+                        tuple(foreign, 0L, true),
+                        tuple(own, 60_000L, false),
+                        tuple(missing, 0L, false),
+                        tuple(own, 60_000L, false),
+                        tuple(foreign, 0L, true));
+        assertThat(observed()).isEqualTo(denialsBefore + 1);
     }
 
     @Test
