@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.store.raft.PeerAddress;
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.consensus.internals.RatisInternals;
+import dev.store.raft.consensus.replication.RaftPort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +20,8 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -144,6 +148,54 @@ class LostConnectionsTest {
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    @Test
+    void anOldEntryThatArrivesAgainDoesNotUndoALaterMembershipChange() throws IOException {
+        RaftLog log = log(follower);
+        Object writer = RatisInternals.read(log, log.getClass(), "fileLogWorker");
+        ManagedChannel channel = NettyChannelBuilder.forTarget(proxy(follower).endpoint())
+                .usePlaintext()
+                .build();
+        Replies replies = new Replies(log);
+        long change;
+        try {
+            // While the writer stands still, the follower commits nothing, and so accepts the old entry.
+            synchronized (RatisInternals.read(writer, writer.getClass(), "writeTasks")) {
+                cluster.put(leader, "stalls the writer", "v");
+                Cluster.await(
+                        "the last sync",
+                        () -> log.getFlushIndex() >= log(leader).getLastCommittedIndex());
+                long index = log.getFlushIndex() + 1;
+                cluster.put(leader, "before the change", "v");
+                change = raiseLeadersPriority();
+                Cluster.await("the change in the follower's cache", () -> log.getNextIndex() > change);
+
+                var stream = RaftServerProtocolServiceGrpc.newStub(channel).appendEntries(replies);
+                stream.onNext(request(index).addEntries(log(leader).get(index)).build());
+                stream.onNext(request(index).build());
+                Cluster.get(replies.heartbeat);
+            }
+            Cluster.get(replies.syncedWhenAcknowledged);
+            assertThat(division(follower).getRaftConf().getLogEntryIndex()).isGreaterThanOrEqualTo(change);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    /** Changes the configuration without changing the members, and returns its log index. */
+    private long raiseLeadersPriority() throws IOException {
+        RaftPort raft = cluster.replica(leader).core().raft();
+        List<RaftPeer> members = raft.members().stream()
+                .map(member -> RaftPeer.newBuilder(member)
+                        .setPriority(member.getId().equals(raft.self()) ? 100 : 0)
+                        .build())
+                .toList();
+        var change = SetConfigurationRequest.Arguments.newBuilder()
+                .setServersInNewConf(members)
+                .build();
+        assertThat(Cluster.get(raft.setConfiguration(change)).isSuccess()).isTrue();
+        return raft.division().getRaftConf().getLogEntryIndex();
     }
 
     private AppendEntriesRequestProto.Builder request(long index) {

@@ -57,6 +57,9 @@ public final class DurableAppends {
         @Nullable
         TermIndex lastEntry();
 
+        /** Whether the log has this entry, synced or not. */
+        boolean contains(TermIndex entry);
+
         /** The index up to which the log is synced. */
         long flushIndex();
 
@@ -92,7 +95,8 @@ public final class DurableAppends {
     private void start(AppendEntriesRequestProto request, CompletableFuture<AppendEntriesReplyProto> result) {
         try {
             TermIndex before = follower.lastEntry();
-            CompletableFuture<AppendEntriesReplyProto> appended = follower.append(request);
+            CompletableFuture<AppendEntriesReplyProto> appended =
+                    isOldDuplicate(request, before) ? confirm(request) : follower.append(request);
             boolean wrote = !Objects.equals(before, follower.lastEntry());
             long write = wrote ? ++writesStarted : writesStarted;
             var unused = appended.whenComplete((reply, failure) -> {
@@ -105,6 +109,36 @@ public final class DurableAppends {
         } catch (IOException | RuntimeException e) {
             result.completeExceptionally(e);
         }
+    }
+
+    /** Whether the log already has all entries of a request, and later ones too. */
+    private boolean isOldDuplicate(AppendEntriesRequestProto request, @Nullable TermIndex lastInLog) {
+        TermIndex last = lastEntryOf(request);
+        return lastInLog != null && last.getIndex() < lastInLog.getIndex() && follower.contains(last);
+    }
+
+    /**
+     * Acknowledges entries without handing them to Ratis, which checks the leader and the log as for a heartbeat. Given the
+     * entries, Ratis 3.3.0 would keep the rest of its log but forget the membership changes in it ({@code
+     * ServerState.updateConfiguration}), and this member would use an outdated configuration until its next start.
+     */
+    private CompletableFuture<AppendEntriesReplyProto> confirm(AppendEntriesRequestProto request) throws IOException {
+        TermIndex last = lastEntryOf(request);
+        AppendEntriesRequestProto heartbeat = request.toBuilder()
+                .clearEntries()
+                .setPreviousLog(last.toProto())
+                .build();
+        return follower.append(heartbeat).thenApply(reply -> {
+            AppendEntriesReplyProto.Builder toEntries = reply.toBuilder().setIsHearbeat(false);
+            if (reply.getResult() == AppendResult.SUCCESS) {
+                toEntries.setMatchIndex(last.getIndex()).setNextIndex(last.getIndex() + 1);
+            }
+            return toEntries.build();
+        });
+    }
+
+    private static TermIndex lastEntryOf(AppendEntriesRequestProto request) {
+        return TermIndex.valueOf(request.getEntries(request.getEntriesCount() - 1));
     }
 
     /** Ratis accepts a new leader's first request in that leader's term, but puts the previous term into the reply. */

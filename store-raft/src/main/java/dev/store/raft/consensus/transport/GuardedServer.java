@@ -97,6 +97,11 @@ public final class GuardedServer implements InvocationHandler {
         }
 
         @Override
+        public boolean contains(TermIndex entry) {
+            return division().getRaftLog().contains(entry);
+        }
+
+        @Override
         public long flushIndex() {
             return division().getRaftLog().getFlushIndex();
         }

@@ -92,6 +92,31 @@ class DurableAppendsTest {
     }
 
     @Test
+    void anOldDuplicateDoesNotReachRatisAndIsAcknowledgedAfterItsSync() {
+        var first = send(1, 11);
+        var second = send(1, 12);
+        var again = send(1, 11);
+        assertThat(follower.requests.get(2).getEntriesList()).isEmpty();
+        follower.replies
+                .get(2)
+                .complete(AppendEntriesReplyProto.newBuilder()
+                        .setTerm(1)
+                        .setIsHearbeat(true)
+                        .setMatchIndex(-1)
+                        .build());
+        assertThat(again).isNotDone();
+
+        follower.flushIndex = 12;
+        follower.complete(0);
+        follower.complete(1);
+
+        assertThat(List.of(first, second, again))
+                .extracting(reply -> reply.getNow(null).getMatchIndex())
+                .containsExactly(11L, 12L, 11L);
+        assertThat(again.getNow(null).getIsHearbeat()).isFalse();
+    }
+
+    @Test
     void aWriteThatASnapshotHasDiscardedDoesNotBlockLaterOnes() {
         var unused = send(1, 11);
         var later = send(1, 51);
@@ -189,6 +214,11 @@ class DurableAppendsTest {
         @Override
         public TermIndex lastEntry() {
             return last;
+        }
+
+        @Override
+        public boolean contains(TermIndex entry) {
+            return entry.getTerm() == last.getTerm() && entry.getIndex() <= last.getIndex();
         }
 
         @Override
