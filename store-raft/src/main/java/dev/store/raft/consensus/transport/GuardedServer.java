@@ -88,6 +88,9 @@ public final class GuardedServer implements InvocationHandler {
     private final class LocalFollower implements DurableAppends.Follower {
         @Override
         public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
+            if (request.getEntriesCount() > 0) {
+                PromotionDeadlock.prevent(division(), request);
+            }
             return server.appendEntriesAsync(request);
         }
 
