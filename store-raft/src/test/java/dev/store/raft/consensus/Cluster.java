@@ -115,6 +115,10 @@ public final class Cluster implements AutoCloseable {
             members.add(cluster.address("n" + i));
         }
         members.forEach(member -> cluster.start(member, members));
+        // A founder without a log entry has not joined yet, and could not stand in for a member that a test stops.
+        await("the first log entry on every member", () -> nodes.values().stream()
+                .allMatch(node ->
+                        node.replica().core().raft().division().getRaftLog().getNextIndex() > 0));
         return cluster;
     }
 
