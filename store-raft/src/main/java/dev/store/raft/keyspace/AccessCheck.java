@@ -228,7 +228,7 @@ final class AccessCheck {
 
         /**
          * A service revokes the lease of a record that it replaces or deletes, such as an instance. The permission on the record decides,
-         * whoever registered it.
+         * regardless of which principal registered it.
          */
         void release(long leaseId) {
             LeaseState lease = find(leaseId);
