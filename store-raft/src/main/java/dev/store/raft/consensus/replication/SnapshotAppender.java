@@ -8,7 +8,10 @@ import dev.store.raft.consensus.snapshot.SnapshotPins;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
 import dev.store.raft.consensus.transport.PeerRoutes;
 import java.io.IOException;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -32,6 +35,8 @@ class SnapshotAppender extends WakefulAppender {
 
     /** A transfer that fails sooner was refused; one that fails later may have timed out. */
     private static final long STALLED_MILLIS = 5_000;
+
+    private static final long RETRY_NANOS = 500_000_000L;
 
     private final PersistentState persistent;
     private final PartBuffers buffers = SnapshotParts.buffers();
@@ -81,9 +86,33 @@ class SnapshotAppender extends WakefulAppender {
         Folders.syncOne(
                 getServer().getRaftStorage().getStorageDir().getCurrentDir().toPath());
         try (LogNeeds.Entry needs = persistent.logNeeds().add(this::firstWanted)) {
-            super.run();
+            runWhileStaged();
         } finally {
             endTransfer();
+        }
+    }
+
+    /**
+     * Runs the appender, and again after a failure while the follower is still being added. Ratis 3.3.0 restarts a failed
+     * appender only for a member of the configuration ({@code LeaderStateImpl.restart}). It drops any other, finds no follower
+     * that lags, and completes the membership change with a member that has not caught up.
+     */
+    private void runWhileStaged() throws IOException {
+        while (true) {
+            try {
+                super.run();
+                return;
+            } catch (IOException | RuntimeException e) {
+                RaftPeer member = getServer()
+                        .getRaftConf()
+                        .getPeer(getFollowerId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);
+                if (member != null || !isRunning()) {
+                    throw e;
+                }
+                endTransfer();
+                LOG.warn("replication to the new member {} failed, and is retried: {}", getFollowerId(), e.toString());
+                LockSupport.parkNanos(RETRY_NANOS);
+            }
         }
     }
 

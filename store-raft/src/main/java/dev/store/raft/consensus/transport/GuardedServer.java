@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.server.RaftServer;
@@ -44,6 +45,9 @@ public final class GuardedServer implements InvocationHandler {
         }
         if (request instanceof StartLeaderElectionRequestProto election) {
             return startElection(election);
+        }
+        if (request instanceof InstallSnapshotRequestProto part) {
+            return server.installSnapshot(StaleSnapshotParts.withoutOldConfiguration(division(), part));
         }
         try {
             return method.invoke(server, arguments);

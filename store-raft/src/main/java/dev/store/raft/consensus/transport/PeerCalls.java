@@ -62,8 +62,9 @@ public final class PeerCalls implements GrpcServices.Customizer {
     }
 
     /**
-     * Has the channels that Ratis makes from now on run their callbacks on an {@link AnswerExecutor}. Ratis 3.3.0 has no
-     * setting for it; the registry is that of its own, relocated gRPC, which nothing else in the process uses.
+     * Has the channels that Ratis makes from now on run their callbacks on an {@link AnswerExecutor}, and keep the
+     * {@link SnapshotReplyOrder}. Ratis 3.3.0 has no setting for either; the registry is that of its own, relocated gRPC, which
+     * nothing else in the process uses.
      */
     public static void answerInline() {
         if (CHANNELS_SET.compareAndSet(false, true)) {
@@ -71,7 +72,7 @@ public final class PeerCalls implements GrpcServices.Customizer {
             InternalConfiguratorRegistry.setConfigurators(List.of(new InternalConfigurator() {
                 @Override
                 public void configureChannelBuilder(ManagedChannelBuilder<?> builder) {
-                    builder.executor(answers);
+                    builder.executor(answers).intercept(new SnapshotReplyOrder());
                 }
             }));
         }
