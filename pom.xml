@@ -22,6 +22,7 @@
     <module>store-raft</module>
     <module>store-server</module>
     <module>store-cli</module>
+    <module>store-dist</module>
     <module>jepsen-tests</module>
     <module>bench</module>
     <module>integrations/spring-boot-starter</module>

@@ -92,7 +92,7 @@
     <!-- Run as processes: built before this module, absent from its class path. -->
     <dependency>
       <groupId>dev.store</groupId>
-      <artifactId>store-server</artifactId>
+      <artifactId>store-dist</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>provided</scope>

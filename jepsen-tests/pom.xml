@@ -34,20 +34,7 @@
     <!-- The distribution under test is run as processes: built before this module, absent from its class path. -->
     <dependency>
       <groupId>dev.store</groupId>
-      <artifactId>store-server</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>dev.store</groupId>
-      <artifactId>store-cli</artifactId>
+      <artifactId>store-dist</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>provided</scope>

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 
 /** The checkout whose built server is measured. */
 final class Home {
-    private static final String SERVER = "store-server/target/dist/lib";
+    private static final String SERVER = "store-dist/target/store/lib/server";
 
     private Home() {}
 

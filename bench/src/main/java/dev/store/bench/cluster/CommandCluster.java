@@ -113,7 +113,8 @@ public final class CommandCluster implements AutoCloseable {
     }
 
     private static String run(Path home, Path folder, List<String> arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(home.resolve("bin/store").toString()));
+        List<String> command =
+                new ArrayList<>(List.of(home.resolve(LocalCluster.LAUNCHER).toString()));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
         // The user's own contexts are left alone.

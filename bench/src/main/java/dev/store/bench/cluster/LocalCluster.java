@@ -15,6 +15,9 @@ import java.util.stream.IntStream;
 
 /** A cluster of Store's own nodes, started as users start them, by {@code bin/store}. */
 public final class LocalCluster extends Cluster {
+    /** The launcher of the packaged layout, relative to the checkout. */
+    static final String LAUNCHER = "store-dist/target/store/bin/store";
+
     private final Path home;
     private final String jvmOptions;
 
@@ -63,7 +66,7 @@ public final class LocalCluster extends Cluster {
             environment.put("JAVA_HOME", System.getProperty("java.home"));
         }
         return new NodeCommand(
-                List.of(home.resolve("bin/store").toString(), "server", "--config", config.toString()), environment);
+                List.of(home.resolve(LAUNCHER).toString(), "server", "--config", config.toString()), environment);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.store.jepsen.cluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -17,12 +18,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The built product, as a user has it on disk.
+ * The product in the layout of its packages, as the module {@code store-dist} assembles it.
  *
  * @param home root of the checkout
  */
 public record Distribution(Path home) {
-    private static final String SERVER_LIB = "store-server/target/dist/lib";
+    private static final String LAYOUT = "store-dist/target/store";
+    private static final String SERVER_LIB = LAYOUT + "/lib/server";
+    private static final String PACKAGES = "store-dist/target/packages";
 
     private static final int BUILD_DIGITS = 10;
 
@@ -35,15 +38,73 @@ public record Distribution(Path home) {
         Path start = Path.of(named == null ? "" : named).toAbsolutePath();
         for (Path folder = start; folder != null; folder = folder.getParent()) {
             if (Files.isDirectory(folder.resolve(SERVER_LIB))) {
-                return new Distribution(folder);
+                Distribution found = new Distribution(folder);
+                found.requireCurrent();
+                return found;
             }
         }
         throw new RigException(
                 "no " + SERVER_LIB + " above " + start + " (expected: a built server; run mvn package first)");
     }
 
-    /** Where its jars are. */
-    Path lib() {
+    /** Fails if a module was rebuilt without the layout, because a test would then run the former code. */
+    private void requireCurrent() {
+        for (String part : List.of("server", "cli")) {
+            Path packaged = layout().resolve("lib").resolve(part);
+            for (Path jar : list(home.resolve("store-" + part + "/target/dist/lib"), "store-*.jar")) {
+                if (differ(jar, packaged.resolve(jar.getFileName()))) {
+                    throw new RigException(packaged + " is older than " + jar + "; run mvn -Dfast -DskipTests package");
+                }
+            }
+        }
+    }
+
+    private static boolean differ(Path file, Path copy) {
+        try {
+            return !Files.exists(copy) || Files.mismatch(file, copy) >= 0;
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot compare " + file + " with " + copy, e);
+        }
+    }
+
+    private static List<Path> list(Path directory, String glob) {
+        List<Path> found = new ArrayList<>();
+        if (Files.isDirectory(directory)) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, glob)) {
+                files.forEach(found::add);
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot list " + directory, e);
+            }
+        }
+        return found;
+    }
+
+    /** The unpacked installation, with {@code bin}, {@code lib} and {@code conf}. */
+    public Path layout() {
+        return home.resolve(LAYOUT);
+    }
+
+    /** The tarball, which the profiles {@code dist} and {@code full} build. */
+    public Path tarball() {
+        return artifact("store-*.tar.gz");
+    }
+
+    /** The Debian package, which the profiles {@code dist} and {@code full} build. */
+    public Path debianPackage() {
+        return artifact("store_*_all.deb");
+    }
+
+    private Path artifact(String glob) {
+        List<Path> found = list(home.resolve(PACKAGES), glob);
+        if (found.size() != 1) {
+            throw new RigException(found.size() + " files " + glob + " in " + home.resolve(PACKAGES)
+                    + " (expected: 1; run mvn -Pdist -DskipTests package)");
+        }
+        return found.get(0);
+    }
+
+    /** The directory of the server's jars. */
+    public Path lib() {
         return home.resolve(SERVER_LIB);
     }
 
@@ -72,7 +133,7 @@ public record Distribution(Path home) {
 
     /** The command {@code store}. */
     public Path command() {
-        return home.resolve("bin/store");
+        return layout().resolve("bin/store");
     }
 
     /** The Java command that runs this JVM. */
@@ -161,6 +222,7 @@ public record Distribution(Path home) {
         List<String> command = List.of(command().toString(), "server", "prepare");
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().remove("STORE_CACHE_DIR");
         try {
             Process process = builder.start();
             int code = process.waitFor();
@@ -174,7 +236,7 @@ public record Distribution(Path home) {
             throw new RigException("interrupted while " + command + " ran", e);
         }
         String version = System.getProperty("java.version").replaceFirst("[^0-9.].*", "");
-        return lib().resolveSibling("classes-" + version);
+        return lib().resolve("classes-" + version);
     }
 
     /** What a server runs with: these jars or folders first, then those of the distribution. */

@@ -96,7 +96,7 @@ class DivergenceIT {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Djava.io.tmpdir=" + node.temporary(),
                         "-cp",
-                        Distribution.find().home().resolve("store-server/target/dist/lib") + "/*",
+                        Distribution.find().lib() + "/*",
                         source.toString(),
                         node.data().resolve("db").toString(),
                         from,

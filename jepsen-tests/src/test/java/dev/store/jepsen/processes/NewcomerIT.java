@@ -94,13 +94,13 @@ class NewcomerIT {
                 set -e
                 bin/store --version
                 moved=$PWD/moved && mkdir "$moved" && cd "$(dirname bin/store)/.."
-                cp -a --parents bin store-cli/target/dist "$moved" && cd "$moved" && touch now
+                cp -a --parents bin lib/cli lib/build-id "$moved" && cd "$moved" && touch now
                 (cd bin && ./store --version)
-                find store-cli/target/dist -name 'classes-*' ! -name '*.home' -newer now
+                find lib/cli -name 'classes-*' ! -name '*.home' -newer now
                 """);
 
         assertThat(typed.exitCode()).as(typed.output()).isZero();
-        assertThat(typed.output()).contains("dist/classes-");
+        assertThat(typed.output()).contains("lib/cli/classes-");
     }
 
     @Test

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 class PrometheusIT {
     private static final Path RULES =
-            Distribution.find().command().getParent().resolveSibling("deploy").resolve("prometheus");
+            Distribution.find().home().resolve("deploy").resolve("prometheus");
 
     private static final Pattern READY = Pattern.compile("\"value\":\\[[0-9.]+,\"([^\"]+)\"");
     private static final Pattern HEALTH = Pattern.compile("\"health\":\"([^\"]+)\"");

@@ -95,11 +95,13 @@ record InProcessCommand(Path inputs, Map<String, String> environment) {
     }
 
     private static ClassLoader loader() {
-        Path dist = Distribution.find().home().resolve("store-cli/target/dist");
+        Path dist = Distribution.find().layout().resolve("lib");
         List<URL> jars = new ArrayList<>();
-        for (String directory : List.of("lib", "lib-streams")) {
+        for (String directory : List.of("cli", "cli-streams")) {
             try (Stream<Path> files = Files.list(dist.resolve(directory))) {
-                for (Path jar : files.sorted().toList()) {
+                for (Path jar : files.filter(file -> file.toString().endsWith(".jar"))
+                        .sorted()
+                        .toList()) {
                     jars.add(jar.toUri().toURL());
                 }
             } catch (IOException e) {

@@ -1,0 +1,29 @@
+# Settings of a Store node. `store server --help` lists all of them.
+#
+# As it is, this file starts a cluster of one node that only this machine can reach. For a cluster of three, edit it
+# before the first start: a node keeps the name and the cluster that it was first started with.
+node:
+  name: n1
+  data: /var/lib/store
+
+# Open the ports to the network only together with TLS and access control.
+client:
+  listen: 127.0.0.1:7400
+#  advertise: 10.0.0.1:7400
+raft:
+  listen: 127.0.0.1:7401
+#  advertise: 10.0.0.1:7401
+
+# The same on all nodes. Each member is NAME=RAFT_ADDRESS/CLIENT_ADDRESS.
+#cluster:
+#  name: production
+#  members:
+#    - n1=10.0.0.1:7401/10.0.0.1:7400
+#    - n2=10.0.0.2:7401/10.0.0.2:7400
+#    - n3=10.0.0.3:7401/10.0.0.3:7400
+
+#tls:
+#  mode: require
+#  certificate: /etc/store/n1.pem
+#  key: /etc/store/n1-key.pem
+#  authorities: /etc/store/ca.pem
