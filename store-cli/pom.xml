@@ -77,6 +77,12 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+        <filtering>true</filtering>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -155,6 +161,24 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
+          <!-- Sets store.commit for version.properties. It is empty without git or .git; -Dstore.commit=ID overrides it. -->
+          <execution>
+            <id>commit</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <exportAntProperties>true</exportAntProperties>
+              <target>
+                <!-- The explicit directory keeps git from reporting a repository that merely contains these sources. -->
+                <exec executable="sh" dir="${project.basedir}/.." outputproperty="store.commit" failifexecutionfails="false">
+                  <arg value="-c"/>
+                  <arg value="git --git-dir=.git rev-parse --short=12 HEAD 2>/dev/null || true"/>
+                </exec>
+              </target>
+            </configuration>
+          </execution>
           <!-- Jars of an earlier build, maybe of other versions, must not stay on the class path. -->
           <execution>
             <id>clean-dist</id>

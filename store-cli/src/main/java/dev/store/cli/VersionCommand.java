@@ -1,7 +1,9 @@
 package dev.store.cli;
 
 import dev.store.api.error.StoreException;
+import dev.store.api.files.BuildProperties;
 import dev.store.api.v1.StatusRequest;
+import dev.store.api.v1.StatusResponse;
 import dev.store.cli.call.Calls;
 import dev.store.cli.call.Endpoint;
 import dev.store.cli.call.Methods;
@@ -18,7 +20,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "version",
-        header = "Show the version of this command and of the members.",
+        header = "Show the version and commit of this command and of the members.",
         description =
                 "Members that do not answer in time (a second unless --timeout gives more) are left out; exit code 0 all the same.",
         footer = {"", "Examples:", "  store version", "  store version --client"})
@@ -34,38 +36,47 @@ final class VersionCommand extends CallCommand {
 
     @Override
     protected int run(Calls calls) throws IOException {
-        Map<String, String> members = clientOnly ? Map.of() : members();
+        Map<String, StatusResponse> members = clientOnly ? Map.of() : members();
         if (json()) {
-            Json document = new Json().object().field("client", client()).array("members");
-            members.forEach((endpoint, version) -> document.object()
+            Json document = new Json()
+                    .object()
+                    .field("client", client())
+                    .field("client_commit", commit())
+                    .array("members");
+            members.forEach((endpoint, status) -> document.object()
                     .field("endpoint", endpoint)
-                    .field("version", version)
+                    .field("version", status.getVersion())
+                    .field("commit", status.getCommit())
                     .endObject());
             context.println(document.endArray().endObject().take());
             return ExitCode.OK;
         }
-        context.println("client " + client() + " (Java " + System.getProperty("java.version") + ")");
-        for (Map.Entry<String, String> member : members.entrySet()) {
-            context.println("member " + member.getKey() + " " + member.getValue());
+        context.println("client " + client() + " (Java " + System.getProperty("java.version") + ") commit " + commit());
+        for (Map.Entry<String, StatusResponse> member : members.entrySet()) {
+            StatusResponse status = member.getValue();
+            // Members before 0.2.0 do not report a commit.
+            String commit = status.getCommit().isEmpty() ? "" : " commit " + status.getCommit();
+            context.println("member " + member.getKey() + " " + status.getVersion() + commit);
         }
         return ExitCode.OK;
     }
 
-    private Map<String, String> members() {
-        Map<String, String> versions = new LinkedHashMap<>();
+    private Map<String, StatusResponse> members() {
+        Map<String, StatusResponse> versions = new LinkedHashMap<>();
         List<Endpoint> endpoints = cluster.endpoints(context.environment());
         for (Endpoint endpoint : endpoints) {
             try (Calls each =
                     calls(List.of(endpoint), cluster.timeoutMillisOfEach(endpoints.size(), USUAL_MILLIS_OF_EACH))) {
-                versions.put(
-                        endpoint.toString(),
-                        each.unary(Methods.status(), StatusRequest.getDefaultInstance())
-                                .getVersion());
+                versions.put(endpoint.toString(), each.unary(Methods.status(), StatusRequest.getDefaultInstance()));
             } catch (StoreException e) {
                 // This is about those that answer.
             }
         }
         return versions;
+    }
+
+    private static String commit() {
+        return BuildProperties.get(VersionCommand.class, "commit");
     }
 
     /** The version in the manifest of the jar. */

@@ -41,10 +41,11 @@ final class NodeProcess implements FatalHandler {
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
         long pid = ProcessHandle.current().pid();
         LOG.info(
-                "starting: member={} cluster={} version={} java={} pid={} set=[{}]",
+                "starting: member={} cluster={} version={} commit={} java={} pid={} set=[{}]",
                 settings.node().name(),
                 settings.cluster().name(),
                 Version.current(),
+                Version.commit(),
                 Runtime.version(),
                 pid,
                 SettingsPrinter.settings(effective));

@@ -61,7 +61,7 @@ public final class ServerMain {
             return ExitCode.OK;
         }
         if (command.action() == Action.VERSION) {
-            out.println("store " + Version.current() + " (Java " + Runtime.version() + ")");
+            out.println("store " + Version.current() + " (Java " + Runtime.version() + ") commit " + Version.commit());
             return ExitCode.OK;
         }
         EffectiveSettings effective =

@@ -300,7 +300,7 @@ public final class StoreServer implements AutoCloseable {
         threads.every(Duration.ofSeconds(1), "memory", memory::look);
         long startedAt = System.nanoTime();
         return new NodeFigures(
-                Version.current(),
+                new NodeFigures.Build(Version.current(), Version.commit()),
                 new Headers(replica),
                 replica.watchHub(),
                 memory,

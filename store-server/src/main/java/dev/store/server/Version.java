@@ -1,22 +1,17 @@
 package dev.store.server;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.Properties;
+import dev.store.api.files.BuildProperties;
 
-/** The version of the program, as the build wrote it down. */
+/** The version of the server and the commit that it was built from. */
 final class Version {
     private Version() {}
 
     static String current() {
-        Properties properties = new Properties();
-        try (InputStream in = Version.class.getResourceAsStream("version.properties")) {
-            if (in != null) {
-                properties.load(in);
-            }
-        } catch (IOException e) {
-            return "unknown";
-        }
-        return properties.getProperty("version", "unknown");
+        return BuildProperties.get(Version.class, "version");
+    }
+
+    /** The abbreviated git commit, or "unknown" for a build without a repository. */
+    static String commit() {
+        return BuildProperties.get(Version.class, "commit");
     }
 }

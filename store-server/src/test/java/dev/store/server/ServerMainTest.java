@@ -38,6 +38,15 @@ class ServerMainTest {
     }
 
     @Test
+    void theVersionComesWithTheCommit() {
+        assertThat(run("server", "--version")).isEqualTo(ExitCode.OK);
+
+        assertThat(text(out))
+                .matches("store \\d+\\.\\d+\\.\\d+\\S* \\(Java .+\\) commit \\S+\n")
+                .doesNotContain("${");
+    }
+
+    @Test
     void printConfigPrintsToStandardOutput() {
         assertThat(run("server", "--print-config", "--node.name=x")).isEqualTo(ExitCode.OK);
 

@@ -67,6 +67,12 @@ public final class StatusCommand extends CallCommand {
             .cell("VERSION", report -> report.said().getVersion())
             .onlyIf(Report::answered)
             .cell(
+                    "COMMIT",
+                    report -> report.said().getCommit().isEmpty()
+                            ? "-"
+                            : report.said().getCommit())
+            .onlyIf(Report::answered)
+            .cell(
                     "NOTE",
                     report ->
                             report.answered() ? String.join("; ", report.said().getProblemsList()) : why(report))
@@ -168,6 +174,7 @@ public final class StatusCommand extends CallCommand {
                 .id("member_id", status.getHeader().getMemberId())
                 .field("group_id", status.getGroupId())
                 .field("version", status.getVersion())
+                .field("commit", status.getCommit())
                 .field("uptime_seconds", status.getUptimeSeconds())
                 .field("watches", status.getWatches())
                 .field("leases", status.getLeases());

@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /** What the process knows of itself and the replica does not: adds it to a status. */
 public final class NodeFigures {
-    private final String version;
+    /** The version of the server and the git commit that it was built from. */
+    public record Build(String version, String commit) {}
+
+    private final Build build;
     private final Headers headers;
     private final WatchHub hub;
     private final MemoryBudget memory;
@@ -27,14 +30,14 @@ public final class NodeFigures {
      * @param tls null without encryption
      */
     public NodeFigures(
-            String version,
+            Build build,
             Headers headers,
             WatchHub hub,
             MemoryBudget memory,
             Supplier<List<String>> problems,
             LongSupplier uptimeSeconds,
             @Nullable NodeTls tls) {
-        this.version = version;
+        this.build = build;
         this.headers = headers;
         this.hub = hub;
         this.memory = memory;
@@ -53,7 +56,8 @@ public final class NodeFigures {
         }
         return status.toBuilder()
                 .setHeader(headers.now())
-                .setVersion(version)
+                .setVersion(build.version())
+                .setCommit(build.commit())
                 .setWatches(hub.size())
                 .setUptimeSeconds(uptimeSeconds.getAsLong())
                 .addAllProblems(memory.problems())
