@@ -1,9 +1,11 @@
 package dev.store.server;
 
+import dev.store.api.files.FileAccess;
 import dev.store.raft.consensus.folder.PrivateDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +28,8 @@ final class DataFolder {
             PrivateDirectory.prepare(folder);
         } catch (FileAlreadyExistsException e) {
             throw failure(folder, "is a file (expected: a folder)", e);
+        } catch (AccessDeniedException e) {
+            throw denied(folder, folder);
         } catch (IOException e) {
             throw failure(folder, "cannot be created: " + reason(e) + " (expected: a folder that can be written)", e);
         }
@@ -42,10 +46,22 @@ final class DataFolder {
                 file.write(ByteBuffer.allocate(4_096));
                 file.force(true);
             }
-            Files.delete(probe);
+            Files.deleteIfExists(probe);
+            DataPermissions.check(folder);
+        } catch (AccessDeniedException e) {
+            throw denied(folder, Path.of(e.getFile()));
         } catch (IOException e) {
             throw failure(folder, "cannot be written: " + reason(e) + " (expected: a folder that can be written)", e);
         }
+    }
+
+    private static StartFailure denied(Path folder, Path file) {
+        String user = FileAccess.user();
+        Path absolute = folder.toAbsolutePath().normalize();
+        String remedy = Files.exists(folder)
+                ? "Start the node as the owner of its data, or run as root: chown -R " + user + " " + absolute + "/"
+                : "Choose another node.data, or run as root: install -d -m 700 -o " + user + " " + absolute;
+        return failure(folder, "cannot be used: " + FileAccess.denial(file) + ". " + remedy, null);
     }
 
     private static String reason(IOException e) {

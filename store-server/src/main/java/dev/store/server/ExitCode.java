@@ -17,7 +17,7 @@ enum ExitCode {
     /** The data folder belongs to another node, cluster, process or a newer version, or is damaged. */
     DATA_REFUSED(5, "the data folder must not be used"),
     /** The data folder cannot be written. */
-    DATA_UNWRITABLE(6, "the data folder is read-only or full"),
+    DATA_UNWRITABLE(6, "the data folder is read-only, full or owned by another user"),
     /** Went on no longer because that could have lost or damaged data. */
     FATAL(70, "a failure after which going on would not be safe"),
     /** Was cut off because stopping took longer than node.shutdown-timeout. */

@@ -24,6 +24,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
             // What matters of these is said by Store itself, in one line.
             "org.apache.ratis", Level.ERROR,
             "io.netty", Level.WARN,
+            // Warns on a host or in a container that has only a loopback interface, which is harmless.
+            "io.netty.util.internal.MacAddressUtil", Level.ERROR,
             "io.grpc", Level.WARN,
             "com.linecorp.armeria", Level.WARN,
             // Would tell of each keyword that a user's schema has beside those of its draft.

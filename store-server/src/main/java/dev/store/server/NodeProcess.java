@@ -51,8 +51,11 @@ final class NodeProcess implements FatalHandler {
                 SettingsPrinter.settings(effective));
         PortCheck.check("client.listen", settings.client().listen());
         PortCheck.check("raft.listen", settings.raft().listen());
+        if (settings.http().chosen()) {
+            settings.http().listen().ifPresent(listen -> PortCheck.check("http.listen", listen));
+        }
         if (settings.dns().chosen()) {
-            settings.dns().listen().ifPresent(listen -> PortCheck.check("dns.listen", listen));
+            settings.dns().listen().ifPresent(listen -> PortCheck.checkWithUdp("dns.listen", listen));
         }
         DataFolder.check(settings.node().data());
         NodeProcess process = new NodeProcess(settings);
@@ -125,7 +128,8 @@ final class NodeProcess implements FatalHandler {
         } catch (IOException e) {
             throw new StartFailure(
                     ExitCode.ADDRESS_UNAVAILABLE,
-                    "client.listen: " + settings.client().listen() + ": " + e,
+                    e.getMessage()
+                            + "; give each of client.listen, raft.listen, http.listen and dns.listen a free port",
                     e);
         }
     }

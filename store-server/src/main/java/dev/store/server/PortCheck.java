@@ -3,6 +3,7 @@ package dev.store.server;
 import dev.store.server.settings.Endpoint;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -28,14 +29,32 @@ final class PortCheck {
         } catch (UnknownHostException e) {
             throw failure(key, endpoint, "the host is not known (expected: an address of this machine)", e);
         } catch (BindException e) {
-            String reason = String.valueOf(e.getMessage()).contains("in use")
-                    ? "the port is in use" + PortOwner.describe(endpoint.port())
-                            + " (expected: a free one; stop that process or set " + key + ")"
-                    : e.getMessage() + " (expected: an address of this machine)";
-            throw failure(key, endpoint, reason, e);
+            throw failure(key, endpoint, reason(key, e, "the port is in use" + PortOwner.describe(endpoint.port())), e);
         } catch (IOException e) {
             throw failure(key, endpoint, e.toString(), e);
         }
+    }
+
+    /** Checks an address for both TCP and UDP. */
+    static void checkWithUdp(String key, Endpoint endpoint) {
+        check(key, endpoint);
+        try {
+            new DatagramSocket(new InetSocketAddress(endpoint.host(), endpoint.port())).close();
+        } catch (IOException e) {
+            throw failure(key, endpoint, reason(key, e, "the UDP port is in use"), e);
+        }
+    }
+
+    private static String reason(String key, IOException failure, String inUse) {
+        String message = String.valueOf(failure.getMessage());
+        if (message.contains("in use")) {
+            return inUse + " (expected: a free one; stop that process or set " + key + ")";
+        }
+        if (message.contains("Permission denied")) {
+            return "permission denied (expected: a port above 1023; set " + key
+                    + ", or give the process the capability CAP_NET_BIND_SERVICE)";
+        }
+        return message + " (expected: an address of this machine)";
     }
 
     private static StartFailure failure(String key, Endpoint endpoint, String reason, IOException cause) {

@@ -76,7 +76,11 @@ final class RatisStarter implements ReplicaStarter {
             return RatisReplica.open(options(settings), parts);
         } catch (ReplicaException e) {
             ExitCode code = OutOfMemoryWatch.causeOf(e) == null ? ExitCode.of(e) : ExitCode.OUT_OF_MEMORY;
-            throw new StartFailure(code, String.valueOf(e.getMessage()), e);
+            String message = String.valueOf(e.getMessage());
+            if (message.contains("in use by another process")) {
+                message += "; stop that process, or give this node another node.data";
+            }
+            throw new StartFailure(code, message, e);
         }
     }
 

@@ -5,16 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ServerMainTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -75,6 +79,44 @@ class ServerMainTest {
                         .contains("by process " + ProcessHandle.current().pid());
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft.listen", "http.listen", "dns.listen"})
+    void eachListenerNamesItsOwnSettingBeforeAnyDataIsWritten(String key) throws IOException {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String address = "127.0.0.1:" + taken.getLocalPort();
+
+            assertThat(startWith(key, address)).isEqualTo(ExitCode.ADDRESS_UNAVAILABLE);
+
+            assertThat(text(err))
+                    .startsWith("store server: " + key + ": " + address + ": the port is in use")
+                    .contains("stop that process or set " + key);
+            assertThat(folder).isEmptyDirectory();
+        }
+    }
+
+    @Test
+    void theDnsPortMustAlsoBeFreeForUdp() throws IOException {
+        try (DatagramSocket taken = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            String address = "127.0.0.1:" + taken.getLocalPort();
+
+            assertThat(startWith("dns.listen", address)).isEqualTo(ExitCode.ADDRESS_UNAVAILABLE);
+
+            assertThat(text(err))
+                    .startsWith("store server: dns.listen: " + address)
+                    .contains("port is in use");
+            assertThat(folder).isEmptyDirectory();
+        }
+    }
+
+    private ExitCode startWith(String key, String address) {
+        Map<String, String> flags = new HashMap<>(Map.of("client.listen", "127.0.0.1:0", "raft.listen", "127.0.0.1:0"));
+        flags.put("node.data", folder.toString());
+        flags.put(key, address);
+        return run(flags.entrySet().stream()
+                .map(flag -> "--" + flag.getKey() + "=" + flag.getValue())
+                .toArray(String[]::new));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.store.cli.cluster;
 
+import dev.store.api.files.FileAccess;
 import dev.store.cli.command.ExitCode;
 import dev.store.cli.command.LocalFailure;
 import java.io.IOException;
@@ -75,16 +76,15 @@ final class Folder {
 
     static LocalFailure unusable(Path folder, IOException e) {
         String why = String.valueOf(e.getMessage());
+        String hint = "Make it writable, or name another folder with --dir.";
         if (e instanceof AccessDeniedException denied) {
-            why = "no permission to write " + denied.getFile();
+            why = FileAccess.denial(Path.of(denied.getFile()));
+            hint = "Run the command as the owner, change the owner with chown -R, or name another folder with --dir.";
         } else if (e instanceof FileSystemException system && system.getReason() != null) {
             why = system.getFile() + ": " + system.getReason();
         }
         return new LocalFailure(
-                "FOLDER_UNUSABLE",
-                "cannot use the folder " + folder + ": " + why,
-                "Make it writable, or name another folder with --dir.",
-                ExitCode.FAILED);
+                "FOLDER_UNUSABLE", "cannot use the folder " + folder + ": " + why, hint, ExitCode.FAILED);
     }
 
     /** Keeps a second command from changing the same cluster at the same time. */

@@ -4,6 +4,7 @@ import dev.store.cli.command.Context;
 import dev.store.cli.command.Guard;
 import dev.store.cli.command.HelpOption;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 
@@ -27,6 +28,8 @@ abstract class LocalCommand implements Callable<Integer> {
             Screen screen = new Screen(context);
             try {
                 return run(screen);
+            } catch (AccessDeniedException e) {
+                throw Folder.unusable(local.folder(context.environment()), e);
             } finally {
                 screen.clear();
             }

@@ -6,7 +6,6 @@ import dev.store.cli.command.ExitCode;
 import dev.store.cli.command.LocalFailure;
 import java.io.IOException;
 import java.io.StringReader;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -85,7 +84,8 @@ record Plan(Path folder, int size, int basePort, boolean secure) {
     /** The plan kept in a folder; empty if there is none. */
     static Optional<Plan> read(Path folder) {
         Path file = folder.resolve(FILE);
-        if (!Files.exists(file)) {
+        // In a directory of another user, the file is not known to be missing.
+        if (Files.notExists(file) || Files.isRegularFile(folder)) {
             return Optional.empty();
         }
         try {
@@ -97,7 +97,7 @@ record Plan(Path folder, int size, int basePort, boolean secure) {
                     number(properties, "base-port"),
                     properties.getProperty("secure", "").equals("true")));
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            throw Folder.unusable(folder, e);
         } catch (IllegalArgumentException e) {
             throw new LocalFailure(
                     "CLUSTER_DAMAGED",

@@ -1,8 +1,8 @@
 package dev.store.cli.cluster;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
@@ -28,8 +28,9 @@ final class Tracked {
         List<String> lines;
         try {
             lines = Files.readAllLines(node.pidFile());
-        } catch (NoSuchFileException e) {
-            return Optional.empty();
+        } catch (AccessDeniedException e) {
+            // Another user started this node, and it may well be running.
+            throw Folder.unusable(node.folder(), e);
         } catch (IOException e) {
             return Optional.empty();
         }

@@ -1,5 +1,6 @@
 package dev.store.server.settings;
 
+import dev.store.api.files.FileAccess;
 import dev.store.api.text.PrintableText;
 import dev.store.server.settings.YamlFields.Invalid;
 import java.io.IOException;
@@ -38,7 +39,7 @@ final class ProvidersFile {
             }
             return parse(Files.readString(file));
         } catch (IOException e) {
-            throw new Invalid("cannot be read: " + e, "a YAML file in UTF-8");
+            throw new Invalid("cannot be read: " + FileAccess.readFailure(e), "a YAML file in UTF-8");
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.store.server.settings;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.files.FileAccess;
 import dev.store.api.files.InputFiles;
 import dev.store.api.text.Utf8Text;
 import java.io.IOException;
@@ -53,7 +54,7 @@ final class SettingsFile {
         } catch (IllegalArgumentException e) {
             problems.add(file + ": " + e.getMessage());
         } catch (IOException e) {
-            problems.add(file + ": cannot be read: " + e);
+            problems.add(file + ": cannot be read: " + FileAccess.readFailure(e));
         }
         return reader.given;
     }

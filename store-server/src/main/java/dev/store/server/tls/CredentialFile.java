@@ -1,5 +1,6 @@
 package dev.store.server.tls;
 
+import dev.store.api.files.FileAccess;
 import dev.store.api.tls.PemFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +41,7 @@ final class CredentialFile {
                     "a PEM file; a path that does not begin with / is one below "
                             + Path.of("").toAbsolutePath());
         } catch (IOException e) {
-            throw unread.wrong("cannot be read: " + e, "a file that this process may read");
+            throw unread.wrong("cannot be read: " + FileAccess.readFailure(e), "a file that this process may read");
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.store.server.tls;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.files.FileAccess;
 import dev.store.server.settings.TlsSettings;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
@@ -203,8 +204,8 @@ public final class HandedCertificates implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            throw new TlsException(
-                    SETTING + ": " + folder + ": cannot be read: " + e + " (expected: a folder with certificates)");
+            throw new TlsException(SETTING + ": " + folder + ": cannot be read: " + FileAccess.readFailure(e)
+                    + " (expected: a folder with certificates)");
         }
         if (names.size() > MOST) {
             throw new TlsException(SETTING + ": " + folder + ": holds " + names.size()
