@@ -14,6 +14,14 @@
   <name>store-api</name>
   <description>The public contract: the protocol and the Java client built on it</description>
 
+  <properties>
+    <!-- The oldest versions that applications may use; see docs/compatibility.md. The dependencies below are the
+         current ones, which an application gets unless it pins others. -->
+    <protobuf.oldest.version>3.25.0</protobuf.oldest.version>
+    <grpc.oldest.version>1.60.0</grpc.oldest.version>
+    <oldest.directory>${project.build.directory}/oldest-supported</oldest.directory>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -23,6 +31,8 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-stub</artifactId>
     </dependency>
+    <!-- Also brings com.google.rpc (proto-google-common-protos), in a version that runs on protobuf 3.25. A direct
+         dependency on that library would bring a version that needs protobuf 4. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-protobuf</artifactId>
@@ -30,10 +40,6 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.api.grpc</groupId>
-      <artifactId>proto-google-common-protos</artifactId>
     </dependency>
     <!-- Expressions of traffic policies: as proxies read them, and in linear time whatever somebody writes. -->
     <dependency>
@@ -87,6 +93,62 @@
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
+        <configuration>
+          <!-- Generated code runs on newer protobuf runtimes, but never on older ones. -->
+          <protocVersion>${protobuf.oldest.version}</protocVersion>
+          <ignoreProjectDependencies>true</ignoreProjectDependencies>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>oldest-supported</id>
+            <phase>generate-sources</phase>
+            <goals>
+              <goal>copy</goal>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>com.google.protobuf</groupId>
+                  <artifactId>protobuf-java</artifactId>
+                  <version>${protobuf.oldest.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.grpc</groupId>
+                  <artifactId>grpc-api</artifactId>
+                  <version>${grpc.oldest.version}</version>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${oldest.directory}</outputDirectory>
+              <includeScope>compile</includeScope>
+              <excludeArtifactIds>protobuf-java,grpc-api</excludeArtifactIds>
+              <outputProperty>other.dependencies</outputProperty>
+              <!-- Without a file, the class path is printed. -->
+              <outputFile>${oldest.directory}/other-dependencies.txt</outputFile>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <!-- Main classes are compiled against the oldest supported protobuf-java and grpc-api, so a newer method is a
+               compile error. Messages that were compiled against protobuf 4 would not even load on 3.25. grpc-stub stays
+               current: the generated BlockingV2 stubs need it, and they are loaded only if an application uses them. -->
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>--class-path=${oldest.directory}/protobuf-java-${protobuf.oldest.version}.jar${path.separator}${oldest.directory}/grpc-api-${grpc.oldest.version}.jar${path.separator}${other.dependencies}</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <!-- A program that was compiled against a released commit compiles and runs with this one. The messages of
            store.v1 are compared field by field in store-server. -->

@@ -10,7 +10,6 @@ import io.grpc.EquivalentAddressGroup;
 import io.grpc.InternalConfigSelector;
 import io.grpc.NameResolver;
 import io.grpc.Status;
-import io.grpc.StatusOr;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -155,10 +154,13 @@ final class StoreNameResolver extends NameResolver {
         if (!places.unresolved.isEmpty()) {
             refresh();
         }
-        ResolutionResult result = result(steering, new ChannelPlan(steering, parts), places, known);
-        args.getSynchronizationContext().execute(() -> {
-            var unused = to.onResult2(result);
-        });
+        if (target.balancingOfChannel() && places.found.isEmpty()) {
+            Status noInstances = Status.UNAVAILABLE.withDescription(places.nobody(target.service(), known));
+            args.getSynchronizationContext().execute(() -> to.onError(noInstances));
+            return;
+        }
+        ResolutionResult result = result(steering, new ChannelPlan(steering, parts), places);
+        args.getSynchronizationContext().execute(() -> to.onResult(result));
     }
 
     private InstanceSelection selection(Steering.Destination to, ServicePolicy policy, ServiceState state) {
@@ -211,16 +213,11 @@ final class StoreNameResolver extends NameResolver {
         }
     }
 
-    private ResolutionResult result(Steering steering, ChannelPlan plan, Places places, ServiceState known) {
-        List<EquivalentAddressGroup> addresses = List.copyOf(places.found.values());
-        ResolutionResult.Builder result = ResolutionResult.newBuilder();
+    @SuppressWarnings("deprecation") // The oldest supported gRPC versions lack setAddressesOrError.
+    private ResolutionResult result(Steering steering, ChannelPlan plan, Places places) {
+        ResolutionResult.Builder result = ResolutionResult.newBuilder().setAddresses(List.copyOf(places.found.values()));
         if (target.balancingOfChannel()) {
-            return result.setAddressesOrError(
-                            addresses.isEmpty()
-                                    ? StatusOr.fromStatus(
-                                            Status.UNAVAILABLE.withDescription(places.nobody(target.service(), known)))
-                                    : StatusOr.fromValue(addresses))
-                    .build();
+            return result.build();
         }
         Attributes.Builder attributes = Attributes.newBuilder().set(ChannelPlan.KEY, plan);
         Map<String, Object> config = new HashMap<>(BY_WEIGHT);
@@ -228,8 +225,7 @@ final class StoreNameResolver extends NameResolver {
             attributes.set(InternalConfigSelector.KEY, rules(steering));
             config.put("retryThrottling", ChannelRules.throttling(steering.policy()));
         }
-        return result.setAddressesOrError(StatusOr.fromValue(addresses))
-                .setAttributes(attributes.build())
+        return result.setAttributes(attributes.build())
                 .setServiceConfig(args.getServiceConfigParser().parseServiceConfig(config))
                 .build();
     }
