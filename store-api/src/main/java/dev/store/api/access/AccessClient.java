@@ -1,5 +1,6 @@
 package dev.store.api.access;
 
+import dev.store.api.Internal;
 import dev.store.api.client.Calls;
 import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.AccessStatusRequest;
@@ -33,6 +34,7 @@ public final class AccessClient {
     private final Calls calls;
 
     /** Made by {@link dev.store.api.client.StoreClient#access}. */
+    @Internal
     public AccessClient(Calls calls) {
         this.calls = calls;
     }

@@ -1,5 +1,6 @@
 package dev.store.api.client;
 
+import dev.store.api.Internal;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -10,6 +11,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * @param firstNanos bound of the first pause
  * @param longestNanos bound of all pauses
  */
+@Internal
 public record Backoff(long firstNanos, long longestNanos) {
     private static final int MOST_DOUBLINGS = 10;
 

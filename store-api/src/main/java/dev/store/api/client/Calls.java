@@ -1,5 +1,6 @@
 package dev.store.api.client;
 
+import dev.store.api.Internal;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigInstance;
@@ -20,9 +21,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls of any method of {@code store.v1}, with the client's endpoints, retries and numbering of operations: what the
- * clients of services, configuration and locks are built on. Thread-safe.
+ * Internal: calls any method of {@code store.v1} with the client's endpoints, retries and operation ids. The clients for
+ * services, configuration and locks are built on it. Thread-safe.
  */
+@Internal
 public final class Calls {
     private final Scope scope;
 

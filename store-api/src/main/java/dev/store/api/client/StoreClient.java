@@ -1,5 +1,6 @@
 package dev.store.api.client;
 
+import dev.store.api.Internal;
 import dev.store.api.Limits;
 import dev.store.api.access.AccessClient;
 import dev.store.api.configuration.ConfigClient;
@@ -108,7 +109,8 @@ public final class StoreClient implements AutoCloseable {
         return new ServicesClient(calls());
     }
 
-    /** Any call of {@code store.v1}; for parts that are built on the client. */
+    /** Internal: the call layer that the clients for services, configuration and locks are built on. */
+    @Internal
     public Calls calls() {
         return new Calls(scope);
     }

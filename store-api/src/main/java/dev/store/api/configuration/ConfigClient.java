@@ -1,6 +1,7 @@
 package dev.store.api.configuration;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.Internal;
 import dev.store.api.client.Calls;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -40,6 +41,7 @@ public final class ConfigClient {
     private final Calls calls;
 
     /** Use {@link dev.store.api.client.StoreClient#config()}. */
+    @Internal
     public ConfigClient(Calls calls) {
         this.calls = calls;
     }

@@ -1,5 +1,6 @@
 package dev.store.api.discovery;
 
+import dev.store.api.Internal;
 import dev.store.api.Limits;
 import dev.store.api.client.Calls;
 import dev.store.api.error.ErrorCode;
@@ -52,6 +53,7 @@ public final class ServicesClient {
     private final @Nullable Path lastKnown;
 
     /** Made by {@link dev.store.api.client.StoreClient#services()}. */
+    @Internal
     public ServicesClient(Calls calls) {
         this(calls, null);
     }

@@ -215,7 +215,8 @@ final class StoreNameResolver extends NameResolver {
 
     @SuppressWarnings("deprecation") // The oldest supported gRPC versions lack setAddressesOrError.
     private ResolutionResult result(Steering steering, ChannelPlan plan, Places places) {
-        ResolutionResult.Builder result = ResolutionResult.newBuilder().setAddresses(List.copyOf(places.found.values()));
+        ResolutionResult.Builder result =
+                ResolutionResult.newBuilder().setAddresses(List.copyOf(places.found.values()));
         if (target.balancingOfChannel()) {
             return result.build();
         }

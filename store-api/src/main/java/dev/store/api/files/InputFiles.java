@@ -1,5 +1,6 @@
 package dev.store.api.files;
 
+import dev.store.api.Internal;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 
 /** Reads small files that a user names. Such a file may be a pipe, which has no size and can be read only once. */
+@Internal
 public final class InputFiles {
     private static final int BUFFER_BYTES = 8192;
 

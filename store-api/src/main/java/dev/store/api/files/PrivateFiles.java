@@ -1,5 +1,6 @@
 package dev.store.api.files;
 
+import dev.store.api.Internal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -14,6 +15,7 @@ import java.util.Set;
  * Creates files that only their owner can read, for data that may hold secrets. The mode is set at creation, so another user
  * cannot open the file in between. On a file system without POSIX permissions, the defaults of the directory apply.
  */
+@Internal
 public final class PrivateFiles {
     private PrivateFiles() {}
 

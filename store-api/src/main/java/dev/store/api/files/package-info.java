@@ -1,5 +1,7 @@
-/** Local file access that the client, the command line and the server share. Applications have no need for it. */
+/** Internal: local file access that the client, the command line and the server share. */
+@Internal
 @NullMarked
 package dev.store.api.files;
 
+import dev.store.api.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,6 @@
 package dev.store.api.locks;
 
+import dev.store.api.Internal;
 import dev.store.api.client.Bytes;
 import dev.store.api.client.Calls;
 import dev.store.api.client.StoreClient;
@@ -42,6 +43,7 @@ public final class LockClient {
     private final Map<Duration, SharedLease> leases = new ConcurrentHashMap<>();
 
     /** Made by {@link StoreClient#locks}. */
+    @Internal
     public LockClient(StoreClient store) {
         this.store = store;
         this.calls = store.calls();

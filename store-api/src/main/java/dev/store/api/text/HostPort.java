@@ -1,5 +1,6 @@
 package dev.store.api.text;
 
+import dev.store.api.Internal;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param host a name, an IPv4 address, or an IPv6 address without brackets; in lower case
  * @param port 0 to 65535; what 0 means is up to the reader
  */
+@Internal
 public record HostPort(String host, int port) {
     private static final int PORT_MAX = 65_535;
     private static final int MAX_CHARACTERS = 300;

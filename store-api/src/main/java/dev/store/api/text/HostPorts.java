@@ -1,10 +1,12 @@
 package dev.store.api.text;
 
+import dev.store.api.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Lists of {@link HostPort}, with commas between them; blanks, line ends and semicolons do as well. */
+@Internal
 public final class HostPorts {
     /** More would be a mistake: a group has a handful of members. */
     public static final int MOST = 100;

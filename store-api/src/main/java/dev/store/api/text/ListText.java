@@ -1,10 +1,12 @@
 package dev.store.api.text;
 
+import dev.store.api.Internal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 
 /** Lists in one text: items with commas between. Blanks around an item, and places without one, mean nothing. */
+@Internal
 public final class ListText {
     private static final Pattern COMMA = Pattern.compile(",");
     private static final Pattern BETWEEN_WORDS = Pattern.compile("[,;\\s\"']+");

@@ -1,9 +1,11 @@
 package dev.store.api.text;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.Internal;
 import java.util.HexFormat;
 
 /** Users' bytes as messages show them: in quotes, on one line, cut where they are long. */
+@Internal
 public final class PrintableText {
     private static final int LONGEST = 100;
 

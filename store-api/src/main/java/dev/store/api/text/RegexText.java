@@ -2,6 +2,7 @@ package dev.store.api.text;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import dev.store.api.Internal;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.regex.Matcher;
@@ -10,6 +11,7 @@ import java.util.regex.Matcher;
  * Expressions of RE2, which take linear time. Repetitions of repetitions stand for as many copies, so a few characters could ask
  * for all memory: their size is estimated before they are read.
  */
+@Internal
 public final class RegexText {
     /** Copies of the parts of an expression, repetitions counted. */
     private static final long MOST_PARTS = 20_000;

@@ -1,5 +1,6 @@
 package dev.store.api.text;
 
+import dev.store.api.Internal;
 import java.math.BigDecimal;
 import java.util.Locale;
 import java.util.Map;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Numbers of bytes: {@code 4096}, {@code 64MiB}, {@code 1.5 GiB}, {@code 64_000_000}. {@code Ki}, {@code Mi} and {@code Gi}
  * are powers of 1024, {@code k}, {@code M} and {@code G} of 1000, as Kubernetes and the standards have it.
  */
+@Internal
 public final class SizeText {
     /** What messages tell people to write. */
     public static final String EXPECTED = "a size such as 64MiB, 512KiB or 4096";

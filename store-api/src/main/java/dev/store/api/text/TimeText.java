@@ -1,5 +1,6 @@
 package dev.store.api.text;
 
+import dev.store.api.Internal;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Lengths of time: {@code 250ms}, {@code 90s}, {@code 1h30m}, {@code 0.5 s}, {@code 5min}, {@code 2 weeks}, or ISO 8601
  * ({@code PT5S}).
  */
+@Internal
 public final class TimeText {
     /** What messages tell people to write. */
     public static final String EXPECTED = "a duration such as 250ms, 5s, 10m, 24h or 7d";

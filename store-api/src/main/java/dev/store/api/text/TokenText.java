@@ -1,6 +1,9 @@
 package dev.store.api.text;
 
+import dev.store.api.Internal;
+
 /** What a token looks like: text that fits into a header. */
+@Internal
 public final class TokenText {
     /** Room for a JWT with many claims; members accept 64 KiB of headers in all. */
     public static final int MOST_CHARACTERS = 48 * 1024;

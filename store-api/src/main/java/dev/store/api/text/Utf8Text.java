@@ -1,6 +1,7 @@
 package dev.store.api.text;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.Internal;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
@@ -8,6 +9,7 @@ import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 
 /** Files as people save them, as text. */
+@Internal
 public final class Utf8Text {
     private static final String MARK = "\uFEFF";
 

@@ -1,5 +1,6 @@
 package dev.store.api.tls;
 
+import dev.store.api.Internal;
 import dev.store.api.files.InputFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.util.function.BiFunction;
  * The certificates and private keys of a PEM file (RFC 7468), for clients and members alike. Text between the blocks is ignored. Keys
  * may be PKCS #8, PKCS #1 or SEC 1, without a password.
  */
+@Internal
 public final class PemFile {
     /** Far more than the CA bundle of an operating system. */
     private static final int MAX_BYTES = 4 * 1024 * 1024;

@@ -1,11 +1,13 @@
 package dev.store.api.tls;
 
+import dev.store.api.Internal;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
 /** Reads single PEM files; errors say what was found and what was expected. */
+@Internal
 public final class PemText {
     private PemText() {}
 

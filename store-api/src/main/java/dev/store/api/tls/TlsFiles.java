@@ -1,5 +1,6 @@
 package dev.store.api.tls;
 
+import dev.store.api.Internal;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * What a client uses for TLS: the authorities that it trusts, and the certificate and key that it proves itself with. Files
  * that were replaced count from the next connection on. Thread-safe.
  */
+@Internal
 public final class TlsFiles {
     private final TrustManager @Nullable [] trust;
     private final KeyManager @Nullable [] keys;

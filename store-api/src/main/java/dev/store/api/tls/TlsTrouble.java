@@ -1,5 +1,6 @@
 package dev.store.api.tls;
 
+import dev.store.api.Internal;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import java.util.Locale;
@@ -7,6 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What a handshake that failed means, in words that help: those of the JDK and of Netty do not. */
+@Internal
 public final class TlsTrouble {
     private static final int DEEPEST = 8;
 

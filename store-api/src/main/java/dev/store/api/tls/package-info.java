@@ -1,5 +1,7 @@
-/** What clients prove themselves with in TLS, and whom they trust: files in PEM form, read again when they change. */
+/** Internal: reads keys and certificates from PEM files, and reloads them when they change. */
+@Internal
 @NullMarked
 package dev.store.api.tls;
 
+import dev.store.api.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -1,11 +1,13 @@
 package dev.store.api.traffic;
 
+import dev.store.api.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Which zone's instances get the calls of a caller: his own while it has enough, then those that a policy fails over to. */
+@Internal
 public final class NearestZone {
     private NearestZone() {}
 

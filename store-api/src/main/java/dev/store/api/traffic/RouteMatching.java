@@ -1,6 +1,7 @@
 package dev.store.api.traffic;
 
 import com.google.re2j.PatternSyntaxException;
+import dev.store.api.Internal;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRoute;
 import dev.store.api.v1.TrafficStep;
@@ -12,6 +13,7 @@ import java.util.Optional;
  * Which route of a policy decides about a call: the first one that matches. Made once for each version of a policy; safe for
  * use by several threads.
  */
+@Internal
 public final class RouteMatching {
     private record Compiled(TrafficRoute route, String label, List<CallCondition> conditions) {}
 

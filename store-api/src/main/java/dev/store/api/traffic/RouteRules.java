@@ -1,11 +1,13 @@
 package dev.store.api.traffic;
 
+import dev.store.api.Internal;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRoute;
 import dev.store.api.v1.TrafficRules;
 import org.jspecify.annotations.Nullable;
 
 /** What holds for the calls of a route: its own rules, and for each that it leaves out the policy's. */
+@Internal
 public final class RouteRules {
     private RouteRules() {}
 

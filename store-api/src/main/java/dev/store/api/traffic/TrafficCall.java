@@ -1,8 +1,10 @@
 package dev.store.api.traffic;
 
+import dev.store.api.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** A call as routes see it. */
+@Internal
 public interface TrafficCall {
     /** Path, with the query if there is one; of gRPC {@code /package.Service/Method}. */
     String path();

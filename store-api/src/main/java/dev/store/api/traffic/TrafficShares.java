@@ -1,5 +1,6 @@
 package dev.store.api.traffic;
 
+import dev.store.api.Internal;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRoute;
 import dev.store.api.v1.TrafficSubset;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Where the calls of a route go, and which instances belong to a subset. */
+@Internal
 public final class TrafficShares {
     /** What the weights of a route add up to. */
     public static final int WHOLE = 100;
