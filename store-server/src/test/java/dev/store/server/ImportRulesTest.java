@@ -1,7 +1,6 @@
 package dev.store.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class ImportRulesTest {
     private static final Path RULES = Path.of("..", "config", "checkstyle");
-    private static final String CHECKSTYLE = "com/puppycrawl/tools/checkstyle/Main.class";
 
     /** Importing package, and what it must not import. */
     private static final Map<String, String> FORBIDDEN = Map.ofEntries(
@@ -51,9 +49,6 @@ class ImportRulesTest {
 
     @Test
     void eachForbiddenDirectionFailsTheBuild() throws Exception {
-        assumeTrue(
-                ClassLoader.getSystemResource(CHECKSTYLE) != null,
-                "checkstyle is not on the class path (expected: a test that Maven runs)");
         write(FORBIDDEN);
         write(ALLOWED);
 

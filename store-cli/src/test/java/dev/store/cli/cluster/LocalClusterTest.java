@@ -44,11 +44,11 @@ class LocalClusterTest {
 
     /**
      * The first port of a cluster of one or two nodes. All lie below those that the kernel gives to outgoing connections, or
-     * one of them might take a node's second port.
+     * one of them might take a node's second port. The tests of other modules, which run at the same time, use the ports from 2000 up.
      */
     private int freePorts() {
         while (true) {
-            int port = ThreadLocalRandom.current().nextInt(12_000, 31_000);
+            int port = ThreadLocalRandom.current().nextInt(1_100, 1_980);
             try {
                 new Plan(folder, 2, port).nodes().forEach(PortCheck::requireFree);
                 return port;

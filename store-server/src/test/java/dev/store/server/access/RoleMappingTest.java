@@ -2,15 +2,18 @@ package dev.store.server.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.server.testing.Seeds;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 class RoleMappingTest {
     @Test
+    @ExtendWith(Seeds.class)
     void patternsMatchAsTheEquivalentRegularExpressionDoes() {
-        Random random = new Random(7);
+        Random random = new Random(Seeds.orElse(7));
         for (int i = 0; i < 20_000; i++) {
             String pattern = text(random, "ab*");
             String value = text(random, "ab");

@@ -20,6 +20,7 @@ class FullRegistryTest {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx" + FullRegistry.HEAP_MEBIBYTES + "m",
                         "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
                         "-XX:+ExitOnOutOfMemoryError",
                         "-Dtest.fork=" + Integer.getInteger("test.fork", 1),
                         "-cp",

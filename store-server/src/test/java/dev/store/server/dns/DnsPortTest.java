@@ -7,7 +7,6 @@ import dev.store.api.v1.Port;
 import dev.store.api.v1.RegisterRequest;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestRights;
-import dev.store.server.training.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +28,7 @@ class DnsPortTest {
 
     @Test
     void whatIsRegisteredIsFoundByThoseWhoMayKnowOfIt() throws IOException {
-        int port = FreePorts.take(1).get(0);
+        int port = TestCluster.freePort();
         try (TestCluster cluster = TestCluster.start(folder, 1, Map.of("dns.listen", "127.0.0.1:" + port))) {
             TestCluster.Node node = cluster.node(0);
             assertThat(ask(port, false).getRcode()).isEqualTo(Rcode.NXDOMAIN);

@@ -1,7 +1,6 @@
 package dev.store.server.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -22,8 +21,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,11 +57,10 @@ class ClientPortHttpTest extends OneEtcdNode {
     }
 
     @Test
+    @Tag("full")
     void eachMetricIsOneOfEtcdAndOfItsType(@TempDir Path folder) throws Exception {
-        Optional<Path> program = EtcdProcess.find();
-        assumeTrue(program.isPresent(), "etcd is not on the PATH (expected: the package etcd-server)");
         List<String> ours = types(get(url + "/metrics").body());
-        try (EtcdProcess process = EtcdProcess.start(program.orElseThrow(), folder)) {
+        try (EtcdProcess process = EtcdProcess.start(folder)) {
             while (!answers(process.url())) {
                 Thread.onSpinWait();
             }

@@ -2,7 +2,6 @@ package dev.store.server.etcd;
 
 import static dev.store.server.etcd.EtcdStubs.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.Message;
 import dev.store.server.etcd.v3.AuthRoleGetRequest;
@@ -33,6 +32,7 @@ import dev.store.server.etcd.v3.UnlockRequest;
 import dev.store.server.etcd.v3.WatchCreateRequest;
 import dev.store.server.etcd.v3.WatchCreateRequest.FilterType;
 import dev.store.server.etcd.v3.WatchResponse;
+import dev.store.server.testing.Seeds;
 import dev.store.server.testing.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -42,7 +42,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -50,21 +49,25 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The same calls, drawn at random within the protocol, to a member of Store and to a real etcd: the answers must be the same.
- * {@code -Detcd.calls} says how many, {@code -Detcd.seed} which ones: the build makes the same calls each time, so that a
+ * {@code -Detcd.calls} says how many, {@code -Dstore.seed} which ones: the build makes the same calls each time, so that a
  * change is judged by what it changes; other calls are drawn by another seed.
  */
 @Timeout(1_800)
+@Tag("full")
+@ExtendWith(Seeds.class)
 class EtcdDifferenceTest {
     private static final int ENOUGH = 10;
 
     private final int calls = Integer.getInteger("etcd.calls", 1_000);
-    private final long seed = Long.getLong("etcd.seed", 20_261_128);
+    private final long seed = Seeds.orElse(20_261_128);
     private final RandomRequests requests = new RandomRequests(new Random(seed));
     private final Map<String, Integer> made = new TreeMap<>();
     private final List<String> differences = new ArrayList<>();
@@ -82,12 +85,10 @@ class EtcdDifferenceTest {
 
     @BeforeEach
     void start() throws IOException {
-        Optional<Path> program = EtcdProcess.find();
-        assumeTrue(program.isPresent(), "etcd is not on the PATH (expected: the package etcd-server)");
         TestCluster one = TestCluster.start(folder, 1, Map.of());
         cluster = one;
         store = new EtcdStubs(one.node(0).channel());
-        EtcdProcess peer = EtcdProcess.start(program.orElseThrow(), folder);
+        EtcdProcess peer = EtcdProcess.start(folder);
         process = peer;
         etcd = peer.stubs();
     }
@@ -108,17 +109,13 @@ class EtcdDifferenceTest {
         awaitEtcd();
         while (number < calls && differences.size() < ENOUGH) {
             assertThat(peer.isAlive())
-                    .as(
-                            "etcd lives after call %d (repeat with -Detcd.seed=%d): %s%n%s",
-                            number, seed, last, peer.logHead())
+                    .as("etcd lives after call %d: %s%n%s", number, last, peer.logHead())
                     .isTrue();
             current = revision();
             requests.revision(current);
             step();
         }
-        assertThat(differences)
-                .as("differences (repeat with -Detcd.seed=%d)", seed)
-                .isEmpty();
+        assertThat(differences).as("differences").isEmpty();
         System.out.println("compared with etcd: calls=" + number + " seed=" + seed + " " + made);
     }
 
@@ -136,7 +133,7 @@ class EtcdDifferenceTest {
         RangeRequest any = EtcdStubs.rangeOf("a").setSerializable(true).build();
         long present = etcd.kv().range(any).getHeader().getRevision();
         assertThat(store.kv().range(any).getHeader().getRevision())
-                .as("revision after call %d (repeat with -Detcd.seed=%d); before: %s", number, seed, differences)
+                .as("revision after call %d (repeat with -Dstore.seed=%d); before: %s", number, seed, differences)
                 .isEqualTo(present);
         return present;
     }

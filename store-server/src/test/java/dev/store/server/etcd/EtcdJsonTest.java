@@ -1,7 +1,6 @@
 package dev.store.server.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -23,11 +22,11 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,10 +100,9 @@ class EtcdJsonTest {
     }
 
     @Test
+    @Tag("full")
     void answersAreThoseOfEtcd() throws Exception {
-        Optional<Path> program = EtcdProcess.find();
-        assumeTrue(program.isPresent(), "etcd is not on the PATH (expected: the package etcd-server)");
-        try (EtcdProcess process = EtcdProcess.start(program.orElseThrow(), folder)) {
+        try (EtcdProcess process = EtcdProcess.start(folder)) {
             awaitTrue(() -> "{\"health\":\"true\"}".equals(get(process.url(), "/health")));
 
             for (Call call : calls()) {

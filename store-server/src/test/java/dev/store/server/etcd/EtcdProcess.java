@@ -1,6 +1,6 @@
 package dev.store.server.etcd;
 
-import dev.store.server.training.FreePorts;
+import dev.store.server.testing.TestCluster;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.File;
@@ -9,7 +9,6 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,21 +34,22 @@ final class EtcdProcess implements AutoCloseable {
                 .build();
     }
 
-    /** Where the program is. */
-    static Optional<Path> find() {
+    /** Finds the program on the PATH, or fails the test. */
+    private static Path find() {
         for (String folder : String.valueOf(System.getenv("PATH")).split(File.pathSeparator, -1)) {
             Path program = Path.of(folder, "etcd");
             if (Files.isExecutable(program)) {
-                return Optional.of(program);
+                return program;
             }
         }
-        return Optional.empty();
+        throw new AssertionError("etcd is not on the PATH; install it (on Debian, the package etcd-server)");
     }
 
-    static EtcdProcess start(Path program, Path folder) throws IOException {
-        int clients = FreePorts.take(1).get(0);
+    static EtcdProcess start(Path folder) throws IOException {
+        Path program = find();
+        int clients = TestCluster.freePort();
         String clientUrl = "http://127.0.0.1:" + clients;
-        String peerUrl = "http://127.0.0.1:" + FreePorts.take(1).get(0);
+        String peerUrl = "http://127.0.0.1:" + TestCluster.freePort();
         ProcessBuilder builder = new ProcessBuilder(List.of(
                         program.toString(),
                         "--name=peer",

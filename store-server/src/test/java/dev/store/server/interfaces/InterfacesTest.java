@@ -13,7 +13,6 @@ import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.SetPolicyRequest;
 import dev.store.api.v1.UpdateCheckRequest;
 import dev.store.server.testing.TestCluster;
-import dev.store.server.training.FreePorts;
 import dev.store.server.xds.v3.AggregatedDiscoveryServiceGrpc;
 import dev.store.server.xds.v3.ClusterLoadAssignment;
 import dev.store.server.xds.v3.DiscoveryRequest;
@@ -53,7 +52,7 @@ class InterfacesTest {
 
     @BeforeAll
     static void start() throws IOException {
-        dns = FreePorts.take(1).get(0);
+        dns = TestCluster.freePort();
         cluster = TestCluster.start(folder, 1, Map.of("dns.listen", "127.0.0.1:" + dns));
     }
 

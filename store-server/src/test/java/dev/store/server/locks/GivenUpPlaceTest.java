@@ -12,6 +12,7 @@ import dev.store.api.locks.LockClient;
 import dev.store.api.locks.LockSpec;
 import dev.store.api.locks.LockState;
 import dev.store.server.testing.Forwarder;
+import dev.store.server.testing.Seeds;
 import dev.store.server.testing.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -205,9 +207,10 @@ class GivenUpPlaceTest {
     }
 
     @Test
+    @ExtendWith(Seeds.class)
     void cancelingAtTheMomentOfTheGrantLeavesNoLock(TestInfo test) {
         LockClient locks = keeping(mine);
-        Random random = new Random(7);
+        Random random = new Random(Seeds.orElse(7));
         for (int i = 0; i < 40; i++) {
             String name = name(test) + i;
             HeldLock held = other.locks().lock(name).join();
@@ -282,8 +285,9 @@ class GivenUpPlaceTest {
     }
 
     @Test
+    @ExtendWith(Seeds.class)
     void partyWhoseTimeEndsAsTheLastOneComesIsEitherInOrOut(TestInfo test) {
-        Random random = new Random(11);
+        Random random = new Random(Seeds.orElse(11));
         int passed = 0;
         long limitMs = 30;
         for (int i = 0; i < 40; i++) {

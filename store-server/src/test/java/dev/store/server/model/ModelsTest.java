@@ -1,16 +1,19 @@
 package dev.store.server.model;
 
+import dev.store.server.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each face for some seconds; {@code bin/jepsen models} goes on for as long as one likes. */
 @Timeout(120)
+@ExtendWith(Seeds.class)
 class ModelsTest {
     @TempDir
     static Path folder;
@@ -30,6 +33,6 @@ class ModelsTest {
     @ParameterizedTest
     @EnumSource(Face.class)
     void aFaceKeepsWhatItsModelPromises(Face face) throws Exception {
-        face.model().play(world, 1);
+        face.model().play(world, Seeds.orElse(1));
     }
 }

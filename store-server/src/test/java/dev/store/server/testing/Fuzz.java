@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Gives a parser valid texts that were damaged at random. Whatever it throws that is no refusal is a failure, and so is a text
  * that takes a second. A failure names the seed of its text, and the smallest text that fails alike.
  *
- * <p>By default some hundred texts of known seeds; {@code -Dfuzz.minutes=10} goes on that long with new seeds, and
- * {@code -Dfuzz.seed=…} makes one text again.
+ * <p>By default it tries 200 texts with consecutive seeds, starting from the one that {@link Seeds} gives.
+ * {@code -Dfuzz.minutes=10} runs that long with new seeds, and {@code -Dfuzz.seed=…} repeats one text.
  */
 public final class Fuzz {
     private static final int USUAL = 200;
@@ -80,8 +80,9 @@ public final class Fuzz {
         if (seed != null) {
             fuzz.once(seed);
         } else if (minutes == null) {
+            long first = Seeds.orElse(0);
             for (int i = 0; i < USUAL; i++) {
-                fuzz.once(i);
+                fuzz.once(first + i);
             }
         } else {
             long end = System.nanoTime() + Duration.ofMinutes(minutes).toNanos();
@@ -97,7 +98,9 @@ public final class Fuzz {
         if (failure != null) {
             String smallest = smallest(text, failure);
             throw new AssertionError(
-                    "-Dfuzz.seed=" + seed + ", smallest text: \"" + escaped(smallest) + "\"", failure(smallest));
+                    "repeat with -Dfuzz.seed=" + seed + " or -Dstore.seed=" + seed + ", smallest text: \""
+                            + escaped(smallest) + "\"",
+                    failure(smallest));
         }
     }
 

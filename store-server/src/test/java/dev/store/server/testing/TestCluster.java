@@ -264,7 +264,7 @@ public final class TestCluster implements AutoCloseable {
      * A free port, never given out before. It lies below the range from which the kernel takes ports of outgoing
      * connections, and in this JVM's part of it, so that a member that is started again finds its port free.
      */
-    private static int freePort() {
+    public static int freePort() {
         while (true) {
             try (ServerSocket socket = new ServerSocket(NEXT_PORT.getAndIncrement(), 1, LOOPBACK)) {
                 return socket.getLocalPort();

@@ -17,7 +17,7 @@ import dev.store.api.v1.XdsClientType;
 import dev.store.api.v1.XdsGrpc;
 import dev.store.server.testing.OneNode;
 import dev.store.server.testing.TestAuthority;
-import dev.store.server.training.FreePorts;
+import dev.store.server.testing.TestCluster;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.InsecureServerCredentials;
@@ -99,7 +99,7 @@ class EncryptedApplicationTest extends OneNode {
                                 .setType(ConfigType.CONFIG_TYPE_YAML)
                                 .setContent(ByteString.copyFromUtf8("tls: {mode: mutual}")))
                         .build());
-        int port = FreePorts.take(1).get(0);
+        int port = TestCluster.freePort();
 
         try (Backend instance = Backend.start(
                 node(),
