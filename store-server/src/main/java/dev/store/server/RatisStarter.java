@@ -35,6 +35,8 @@ import java.util.concurrent.Executor;
 
 /** Puts a replica together: Ratis, RocksDB, the watch hub and the lease keeper. */
 final class RatisStarter implements ReplicaStarter {
+    private static boolean rocksDbLoaded;
+
     private final FatalHandler fatal;
     private final Executor background;
     private final RecordFeed records;
@@ -60,7 +62,7 @@ final class RatisStarter implements ReplicaStarter {
                 members,
                 (folder, applied, leases) -> {
                     // The folder is locked by now: no other node is unpacking there.
-                    NativeLibrary.load(settings.node().data().resolve("native"));
+                    loadRocksDb(settings.node().data().resolve("native"));
                     return openKeyspace(folder, applied, leases, underWay);
                 },
                 source -> {
@@ -118,6 +120,14 @@ final class RatisStarter implements ReplicaStarter {
                         settings.snapshot().keepLogEntries(),
                         settings.snapshot().keepLogBytes()),
                 ReplicaOptions.Batching.DEFAULT);
+    }
+
+    /** A process loads the library once, so further nodes in the same JVM need not unpack its 17 MB. */
+    private static synchronized void loadRocksDb(Path directory) {
+        if (!rocksDbLoaded) {
+            NativeLibrary.load(directory);
+            rocksDbLoaded = true;
+        }
     }
 
     private static List<PeerAddress> initialMembers(ServerSettings settings, PeerAddress self) {
