@@ -17,6 +17,10 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <packages>${project.build.directory}/packages</packages>
+    <!-- A plain build only assembles the layout. The profiles below bind the other steps. -->
+    <sbom.phase>none</sbom.phase>
+    <packages.phase>none</packages.phase>
   </properties>
 
   <dependencies>
@@ -50,8 +54,166 @@
               </target>
             </configuration>
           </execution>
+          <execution>
+            <id>documents</id>
+            <phase>${packages.phase}</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <ant antfile="${project.basedir}/src/build/build.xml" target="documents"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.cyclonedx</groupId>
+        <artifactId>cyclonedx-maven-plugin</artifactId>
+        <version>2.9.1</version>
+        <executions>
+          <execution>
+            <id>sbom</id>
+            <phase>${sbom.phase}</phase>
+            <goals>
+              <goal>makeBom</goal>
+            </goals>
+            <configuration>
+              <projectType>application</projectType>
+              <includeProvidedScope>false</includeProvidedScope>
+              <outputName>sbom</outputName>
+              <skipAttach>true</skipAttach>
+              <skipNotDeployed>false</skipNotDeployed>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-assembly-plugin</artifactId>
+        <version>3.7.1</version>
+        <executions>
+          <execution>
+            <id>tarball</id>
+            <phase>${packages.phase}</phase>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <configuration>
+              <descriptors>
+                <descriptor>src/build/tarball.xml</descriptor>
+              </descriptors>
+              <outputDirectory>${packages}</outputDirectory>
+              <finalName>store-${project.version}</finalName>
+              <appendAssemblyId>false</appendAssemblyId>
+              <attach>false</attach>
+              <tarLongFileMode>gnu</tarLongFileMode>
+            </configuration>
+          </execution>
+          <execution>
+            <id>debian-files</id>
+            <phase>${packages.phase}</phase>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <configuration>
+              <descriptors>
+                <descriptor>src/build/debian.xml</descriptor>
+              </descriptors>
+              <finalName>debian</finalName>
+              <appendAssemblyId>false</appendAssemblyId>
+              <attach>false</attach>
+              <tarLongFileMode>gnu</tarLongFileMode>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.vafer</groupId>
+        <artifactId>jdeb</artifactId>
+        <version>1.14</version>
+        <executions>
+          <execution>
+            <id>debian</id>
+            <phase>${packages.phase}</phase>
+            <goals>
+              <goal>jdeb</goal>
+            </goals>
+            <configuration>
+              <deb>${packages}/store_[[version]]_all.deb</deb>
+              <changesOut>${project.build.directory}/store.changes</changesOut>
+              <controlDir>${project.basedir}/src/deb/control</controlDir>
+              <attach>false</attach>
+              <skipPOMs>false</skipPOMs>
+              <!-- Nearly all of the content is jars, which are compressed already. -->
+              <compression>none</compression>
+              <dataSet>
+                <data>
+                  <type>archive</type>
+                  <src>${project.build.directory}/debian.tar</src>
+                </data>
+                <!-- postinst creates `current`. -->
+                <data>
+                  <type>link</type>
+                  <linkName>/usr/bin/store</linkName>
+                  <linkTarget>../lib/store/current/bin/store</linkTarget>
+                </data>
+                <data>
+                  <type>link</type>
+                  <linkName>/usr/bin/store-backup</linkName>
+                  <linkTarget>../lib/store/current/bin/store-backup</linkTarget>
+                </data>
+              </dataSet>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>net.nicoulaj.maven.plugins</groupId>
+        <artifactId>checksum-maven-plugin</artifactId>
+        <version>1.11</version>
+        <executions>
+          <execution>
+            <id>checksums</id>
+            <phase>${packages.phase}</phase>
+            <goals>
+              <goal>files</goal>
+            </goals>
+            <configuration>
+              <algorithms>
+                <algorithm>SHA-256</algorithm>
+              </algorithms>
+              <fileSets>
+                <fileSet>
+                  <directory>${packages}</directory>
+                </fileSet>
+              </fileSets>
+              <csvSummary>false</csvSummary>
+              <individualFiles>false</individualFiles>
+              <shasumSummary>true</shasumSummary>
+              <shasumSummaryFile>packages/SHA256SUMS</shasumSummaryFile>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>dist</id>
+      <properties>
+        <sbom.phase>prepare-package</sbom.phase>
+        <packages.phase>package</packages.phase>
+      </properties>
+    </profile>
+    <profile>
+      <id>full</id>
+      <properties>
+        <sbom.phase>prepare-package</sbom.phase>
+        <packages.phase>package</packages.phase>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -269,7 +269,7 @@
             </goals>
             <configuration>
               <target>
-                <jar destfile="${project.build.directory}/dist/lib/rocksdbjni-${rocksdb.version}.jar">
+                <jar destfile="${project.build.directory}/dist/lib/rocksdbjni-${rocksdb.version}.jar" modificationtime="01/01/2026 12:00 AM">
                   <zipfileset src="${org.rocksdb:rocksdbjni:jar}" excludes="META-INF/MANIFEST.MF,*.dll,*-musl.so,*linux32*,*ppc64le*,*s390x*,*riscv64*"/>
                 </jar>
                 <!-- Last: bin/store takes this jar's presence for a finished build. -->

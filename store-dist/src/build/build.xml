@@ -33,4 +33,63 @@
     </checksum>
     <echo file="${layout}/lib/build-id" message="${build.id}&#10;"/>
   </target>
+
+  <!-- What only the packages contain: man pages, completion, license notices, and the Debian package's own files. -->
+  <target name="documents" depends="manual,licenses,debian"/>
+
+  <target name="manual">
+    <copy file="${module}/src/man/store-backup.1" todir="${layout}/share/man/man1"/>
+    <mkdir dir="${layout}/share/bash-completion/completions"/>
+    <macrodef name="generate">
+      <attribute name="main"/>
+      <attribute name="arguments"/>
+      <attribute name="output"/>
+      <sequential>
+        <java classname="@{main}" output="@{output}" logError="true" fork="true" failonerror="true">
+          <jvmarg value="-XX:TieredStopAtLevel=1"/>
+          <arg line="@{arguments}"/>
+          <classpath>
+            <fileset dir="${layout}/lib" includes="cli*/*.jar"/>
+          </classpath>
+        </java>
+      </sequential>
+    </macrodef>
+    <generate main="dev.store.cli.ManPage" arguments="${project.version} ${project.build.outputTimestamp}"
+              output="${layout}/share/man/man1/store.1"/>
+    <generate main="dev.store.cli.Store" arguments="completion bash" output="${layout}/share/bash-completion/completions/store"/>
+  </target>
+
+  <target name="licenses">
+    <xslt in="${build}/sbom.xml" style="${module}/src/build/third-party.xsl" out="${layout}/licenses/THIRD-PARTY.txt"/>
+    <copy file="${build}/sbom.json" tofile="${layout}/licenses/sbom.cdx.json"/>
+    <copy file="${checkout}/LICENSE" tofile="${layout}/licenses/Apache-2.0.txt"/>
+    <!-- The texts of libraries whose jars do not contain them. -->
+    <copy todir="${layout}/licenses">
+      <fileset dir="${module}/src/licenses"/>
+    </copy>
+    <java sourcefile="${module}/src/build/ExtractNotices.java" fork="true" failonerror="true">
+      <jvmarg value="-XX:TieredStopAtLevel=1"/>
+      <arg file="${layout}/lib"/>
+      <arg file="${layout}/licenses"/>
+    </java>
+    <copy file="${build}/sbom.json" tofile="${packages}/store-${project.version}.cdx.json"/>
+    <copy file="${layout}/licenses/THIRD-PARTY.txt" tofile="${packages}/store-${project.version}-THIRD-PARTY.txt"/>
+  </target>
+
+  <target name="debian">
+    <property name="debian" location="${build}/debian"/>
+    <delete dir="${debian}"/>
+    <copy todir="${debian}/systemd" encoding="UTF-8">
+      <fileset dir="${layout}/conf/systemd"/>
+      <filterchain>
+        <replacestring from="/opt/store/bin/" to="/usr/bin/"/>
+      </filterchain>
+    </copy>
+    <mkdir dir="${debian}/man"/>
+    <gzip src="${layout}/share/man/man1/store.1" destfile="${debian}/man/store.1.gz"/>
+    <gzip src="${layout}/share/man/man1/store-backup.1" destfile="${debian}/man/store-backup.1.gz"/>
+    <mkdir dir="${debian}/doc"/>
+    <gzip src="${checkout}/CHANGELOG.md" destfile="${debian}/doc/changelog.gz"/>
+    <copy file="${module}/src/deb/copyright" todir="${debian}/doc"/>
+  </target>
 </project>

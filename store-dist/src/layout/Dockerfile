@@ -11,8 +11,7 @@ RUN ln -s /opt/store/bin/store /opt/store/bin/store-backup /usr/local/bin/ \
     && store server prepare \
     && store --version
 
-ENV STORE_NODE_DATA=/var/lib/store/data
-ENV STORE_CLIENT_LISTEN=0.0.0.0:7400
+ENV STORE_CONFIG=/opt/store/conf/container.yaml
 ENV STORE_HEAP_PERCENT=50
 
 USER 10001

@@ -1,5 +1,6 @@
 package dev.store.jepsen.cluster;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 
 /**
  * The product in the layout of its packages, as the module {@code store-dist} assembles it.
@@ -120,7 +123,7 @@ public record Distribution(Path home) {
                 String name = jar.getFileName().toString();
                 digest.update(name.getBytes(StandardCharsets.UTF_8));
                 if (name.startsWith("store-")) {
-                    digest.update(Files.readAllBytes(jar));
+                    addContent(digest, jar);
                 }
             }
             return HexFormat.of().formatHex(digest.digest()).substring(0, BUILD_DIGITS);
@@ -128,6 +131,18 @@ public record Distribution(Path home) {
             throw new UncheckedIOException("cannot read " + lib(), e);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("a JVM without SHA-256", e);
+        }
+    }
+
+    /** Leaves out the file that names the commit, which also changes when only documents do. */
+    private static void addContent(MessageDigest digest, Path jar) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(new BufferedInputStream(Files.newInputStream(jar)))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                if (!entry.getName().endsWith("/version.properties")) {
+                    digest.update(entry.getName().getBytes(StandardCharsets.UTF_8));
+                    digest.update(zip.readAllBytes());
+                }
+            }
         }
     }
 

@@ -1,0 +1,27 @@
+package dev.store.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+
+class ManPageTest {
+    @Test
+    void describesNestedCommandsWithTheirOptions() {
+        String page = ManPage.render(CommandTree.build(new CommandRun().context()), "1.2.3", "2026-01-01");
+
+        assertThat(page)
+                .startsWith(".TH STORE 1 2026-01-01 \"Store 1.2.3\"")
+                .containsSubsequence(".SS store get\n", "\\-\\-prefix", ".SS store snapshot save\n", "\\-\\-stale");
+    }
+
+    @Test
+    void helpTextIsNotInterpretedAsRoff() {
+        CommandSpec command = CommandSpec.create().name("store");
+        command.usageMessage().footer(".so 'a\\n' …");
+
+        assertThat(ManPage.render(new CommandLine(command), "1", "2026-01-01"))
+                .contains("\n\\&.so \\(aqa\\en\\(aq \\[u2026]\n");
+    }
+}
