@@ -23,6 +23,7 @@
     <module>store-server</module>
     <module>store-cli</module>
     <module>store-dist</module>
+    <module>store-testing</module>
     <module>jepsen-tests</module>
     <module>bench</module>
     <module>integrations/spring-boot-starter</module>
@@ -69,6 +70,9 @@
     <prometheus.version>1.5.0</prometheus.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <!-- Each Spring Cloud release supports certain Spring Boot releases: change them together. -->
+    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-cloud.version>2026.0.0</spring-cloud.version>
     <jspecify.version>1.0.0</jspecify.version>
 
     <!-- What tests and measures it. -->

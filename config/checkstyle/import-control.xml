@@ -180,8 +180,21 @@
 
   <subpackage name="spring" strategyOnMismatch="allowed">
     <allow pkg="dev.store.spring"/>
+    <!-- Tests only. -->
+    <allow pkg="dev.store.testing"/>
     <allow pkg="dev.store.api"/>
     <disallow pkg="dev.store"/>
+  </subpackage>
+
+  <!-- The server runs in a class loader of its own. JUnit and Spring are optional, so each stays in its package. -->
+  <subpackage name="testing" strategyOnMismatch="allowed">
+    <allow pkg="dev.store.testing"/>
+    <allow pkg="dev.store.api"/>
+    <disallow pkg="dev.store"/>
+    <disallow pkg="org.springframework"/>
+    <subpackage name="spring">
+      <allow pkg="org.springframework"/>
+    </subpackage>
   </subpackage>
 
   <subpackage name="jepsen" strategyOnMismatch="allowed">

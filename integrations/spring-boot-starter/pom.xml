@@ -15,12 +15,6 @@
   <name>store-spring-boot-starter</name>
   <description>Configuration, discovery and locks of Store for applications of Spring Boot</description>
 
-  <properties>
-    <!-- These two go together. -->
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <spring-cloud.version>2026.0.0</spring-cloud.version>
-  </properties>
-
   <dependencyManagement>
     <dependencies>
       <dependency>
@@ -76,6 +70,31 @@
       <artifactId>spring-boot-starter-web</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.store</groupId>
+      <artifactId>store-testing</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- Only for the build order: StarterIT runs bin/store. -->
+    <dependency>
+      <groupId>dev.store</groupId>
+      <artifactId>store-cli</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>
@@ -93,6 +112,14 @@
               <version>${spring-boot.version}</version>
             </path>
           </annotationProcessorPaths>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- Each further JVM would load Spring and the server again. -->
+          <forkCount>1</forkCount>
         </configuration>
       </plugin>
       <plugin>

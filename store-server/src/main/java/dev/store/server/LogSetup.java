@@ -31,9 +31,19 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
             // Would tell of each keyword that a user's schema has beside those of its draft.
             "com.networknt", Level.ERROR);
 
+    private static volatile boolean embedded;
+
+    /**
+     * Logs only warnings and errors, and ignores a configuration file, which belongs to the program that embeds the node. Call it
+     * before the first logger is created.
+     */
+    static void embed() {
+        embedded = true;
+    }
+
     @Override
     public ExecutionStatus configure(LoggerContext context) {
-        if (System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY) != null) {
+        if (!embedded && System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY) != null) {
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
         PatternLayoutEncoder encoder = new PatternLayoutEncoder();
@@ -46,7 +56,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         errors.setTarget("System.err");
         errors.setEncoder(encoder);
         errors.start();
-        context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.INFO);
+        context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(embedded ? Level.WARN : Level.INFO);
         context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(errors);
         LIBRARIES.forEach((library, level) -> context.getLogger(library).setLevel(level));
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;

@@ -23,16 +23,21 @@ final class ProcessLog {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             context.resetTurboFilterList();
             context.addTurboFilter(new OutOfMemoryWatch(outOfMemory));
-            context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(ch.qos.logback.classic.Level.toLevel(level));
-            setLibraries(context, level);
         }
+        setLevel(level);
         java.util.logging.Logger root = LogManager.getLogManager().getLogger("");
         for (Handler handler : root.getHandlers()) {
             root.removeHandler(handler);
         }
         root.addHandler(new Forwarded());
-        // Armeria takes the versions of Netty's parts, which go together, for a mistake, at each start.
-        System.setProperty("com.linecorp.armeria.warnNettyVersions", "false");
+    }
+
+    /** Applies the setting {@code log.level}. */
+    static void setLevel(String level) {
+        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
+            context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(ch.qos.logback.classic.Level.toLevel(level));
+            setLibraries(context, level);
+        }
     }
 
     /** Usually Store says itself what matters of these (see logback.xml); who asks for details wants theirs too. */

@@ -44,7 +44,7 @@ public record StoreProperties(
         if (!namespace.isEmpty()) {
             builder.namespace(namespace);
         }
-        if (username != null && token == null) {
+        if (username != null && !username.isEmpty() && text(token).isEmpty()) {
             builder.login(username, password == null ? "" : password);
         }
         return builder.environment(Map.of(

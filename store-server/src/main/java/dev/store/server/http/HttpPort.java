@@ -31,13 +31,6 @@ import org.jspecify.annotations.Nullable;
 
 /** What a node answers over HTTP, on Armeria. Without a port that opens, none of Armeria's classes is loaded. */
 public final class HttpPort {
-    static {
-        // Armeria would keep a connection for 3 s after the last answer, for its client to close it first; some read
-        // until
-        // the server does. It reads this with the first of its classes.
-        System.setProperty("com.linecorp.armeria.defaultHttp1ConnectionCloseDelayMillis", "0");
-    }
-
     /** A request of the gRPC port in JSON: base64 takes four characters for three bytes. */
     private static final int MAX_REQUEST_BYTES = 4 << 20;
 

@@ -19,6 +19,9 @@ import org.springframework.core.io.ByteArrayResource;
 final class EntryLoader implements ConfigDataLoader<EntryResource> {
     @Override
     public ConfigData load(ConfigDataLoaderContext context, EntryResource resource) throws IOException {
+        if (resource.equals(EntryResource.NONE)) {
+            return ConfigData.EMPTY;
+        }
         FollowedEntries entries =
                 Objects.requireNonNull(context.getBootstrapContext().get(FollowedEntries.class));
         List<ConfigVersion> versions = entries.read(resource);

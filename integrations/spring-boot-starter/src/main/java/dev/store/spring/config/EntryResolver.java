@@ -15,6 +15,7 @@ import org.springframework.boot.context.config.ConfigDataLocationResolver;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
 import org.springframework.boot.context.config.Profiles;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationListener;
 import org.springframework.core.Ordered;
 
 /**
@@ -28,6 +29,9 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
     /** The last one counts for most. */
     private static final List<String> ENDINGS = List.of("", ".json", ".yaml", ".yml", ".properties");
 
+    /** One instance, so that the bootstrap context calls it once however many imports add it. */
+    private static final ApplicationListener<BootstrapContextClosedEvent> KEEP_BOOTSTRAP = EntryResolver::keepBootstrap;
+
     @Override
     public int getOrder() {
         // Before the one for files, which takes whatever is left.
@@ -36,12 +40,15 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
 
     @Override
     public boolean isResolvable(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-        return location.hasPrefix(PREFIX)
-                && context.getBinder().bind("store.enabled", Boolean.class).orElse(true);
+        return location.hasPrefix(PREFIX);
     }
 
     @Override
     public List<EntryResource> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
+        context.getBootstrapContext().addCloseListener(KEEP_BOOTSTRAP);
+        if (!EnabledPreview.isEnabled(context)) {
+            return List.of(EntryResource.NONE);
+        }
         share(context);
         String named = location.getNonPrefixedValue(PREFIX);
         return named.isEmpty() || named.endsWith("/")
@@ -52,6 +59,9 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
     @Override
     public List<EntryResource> resolveProfileSpecific(
             ConfigDataLocationResolverContext context, ConfigDataLocation location, Profiles profiles) {
+        if (!EnabledPreview.isEnabled(context)) {
+            return List.of();
+        }
         String named = location.getNonPrefixedValue(PREFIX);
         List<String> suffixes = new ArrayList<>();
         profiles.getAccepted().forEach(profile -> suffixes.add("-" + profile));
@@ -130,7 +140,11 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
         beans.registerSingleton(
                 "storeFollowedEntries",
                 Objects.requireNonNull(event.getBootstrapContext().get(FollowedEntries.class)));
-        // With it, a refresh of the configuration finds what is followed already.
+    }
+
+    /** Lets a refresh of the configuration reuse the subscriptions, and the decision whether Store is enabled. */
+    private static void keepBootstrap(BootstrapContextClosedEvent event) {
+        var beans = event.getApplicationContext().getBeanFactory();
         if (beans.getBeanNamesForType(ConfigurableBootstrapContext.class, true, false).length == 0) {
             beans.registerSingleton("storeBootstrapContext", event.getBootstrapContext());
         }

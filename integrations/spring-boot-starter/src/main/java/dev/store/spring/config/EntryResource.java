@@ -6,6 +6,9 @@ import org.springframework.boot.context.config.ConfigDataResource;
 
 /** Entries that are imported together, {@code group/name}, those that count for more at the end. */
 final class EntryResource extends ConfigDataResource {
+    /** Stands for an import that is skipped. Spring Boot fails if a mandatory import resolves to no resource at all. */
+    static final EntryResource NONE = new EntryResource(List.of(), true, false);
+
     private final List<String> entries;
     private final boolean optional;
     private final boolean required;
@@ -47,6 +50,6 @@ final class EntryResource extends ConfigDataResource {
 
     @Override
     public String toString() {
-        return "store:" + entries.get(0);
+        return entries.isEmpty() ? "store: (skipped)" : "store:" + entries.get(0);
     }
 }

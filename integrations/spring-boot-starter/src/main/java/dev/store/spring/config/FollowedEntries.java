@@ -7,6 +7,7 @@ import dev.store.api.configuration.ConfigPlan;
 import dev.store.api.configuration.ConfigVersion;
 import dev.store.api.configuration.Identity;
 import dev.store.api.configuration.LiveConfig;
+import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,7 +69,7 @@ public final class FollowedEntries implements AutoCloseable {
             plan = plan.entry(entry);
         }
         String cache = settings.cache();
-        if (cache != null) {
+        if (cache != null && !cache.isEmpty()) {
             // A folder is for one subscription.
             plan = plan.cachedIn(
                     Path.of(cache, Integer.toHexString(resource.entries().hashCode())));
@@ -84,10 +85,24 @@ public final class FollowedEntries implements AutoCloseable {
             }
             live.onChange(new Changes());
             return live;
+        } catch (StoreException e) {
+            throw e.code() == ErrorCode.DEADLINE_EXCEEDED ? unreachable(e) : e;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while " + resource + " was read", e);
         }
+    }
+
+    private StoreException unreachable(StoreException timeout) {
+        return new StoreException(
+                timeout.code(),
+                "cannot import the configuration from Store: no response from " + String.join(",", client.endpoints())
+                        + " within " + settings.patience().toMillis() + " ms. Start the cluster, or check"
+                        + " store.endpoints and store.ca; store.config.patience sets how long to wait. To start without"
+                        + " a cluster, set store.enabled=false, import \"optional:store:\", or set store.config.cache."
+                        + " In a test, use @AutoConfigureStore from store-testing.",
+                timeout.details(),
+                timeout);
     }
 
     private final class Changes implements ConfigListener {

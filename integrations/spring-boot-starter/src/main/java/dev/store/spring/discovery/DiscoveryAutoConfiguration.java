@@ -25,7 +25,9 @@ import org.springframework.core.env.Environment;
             "org.springframework.cloud.client.discovery.composite.reactive.ReactiveCompositeDiscoveryClientAutoConfiguration"
         })
 @ConditionalOnBean(StoreClient.class)
-@ConditionalOnProperty(name = "store.discovery.enabled", matchIfMissing = true)
+@ConditionalOnProperty(
+        name = {"store.enabled", "store.discovery.enabled"},
+        matchIfMissing = true)
 @EnableConfigurationProperties(DiscoveryProperties.class)
 class DiscoveryAutoConfiguration {
     @Bean
