@@ -99,6 +99,13 @@
 
     <!-- The root of the checkout, whichever module is being built. -->
     <root>${maven.multiModuleProjectDirectory}</root>
+    <!-- The default tier of tests. The profiles full, long and only-full select others; see CONTRIBUTING.md. -->
+    <test.tags/>
+    <test.tags.excluded>full,long</test.tags.excluded>
+    <test.process.included>**/SmokeIT.java</test.process.included>
+    <test.process.excluded>none</test.process.excluded>
+    <!-- Much of a test with a cluster is waiting for elections and leases, so there are more JVMs than cores. -->
+    <test.forks>3</test.forks>
     <!-- Flags only newer JDKs know; the profile below fills them in. -->
     <test.jvm.newer/>
     <!-- Tests end before the optimizing compiler has paid for the core that it takes from them. -->
@@ -429,6 +436,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
@@ -441,6 +453,14 @@
   </dependencies>
 
   <build>
+    <testResources>
+      <testResource>
+        <directory>src/test/resources</directory>
+      </testResource>
+      <testResource>
+        <directory>${root}/config/test-seeds/resources</directory>
+      </testResource>
+    </testResources>
     <pluginManagement>
       <plugins>
         <plugin>
@@ -472,6 +492,17 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.15.0</version>
+          <executions>
+            <execution>
+              <id>default-testCompile</id>
+              <configuration>
+                <compileSourceRoots>
+                  <root>${project.build.testSourceDirectory}</root>
+                  <root>${root}/config/test-seeds/java</root>
+                </compileSourceRoots>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -484,12 +515,14 @@
             <includes>
               <include>**/*Test.java</include>
             </includes>
-            <!-- Most of a cluster's test is waiting: for elections, leases, Ratis to end. Three JVMs wait at once. -->
-            <forkCount>3</forkCount>
+            <groups>${test.tags}</groups>
+            <excludedGroups>${test.tags.excluded}</excludedGroups>
+            <forkCount>${test.forks}</forkCount>
+            <runOrder>alphabetical</runOrder>
             <systemPropertyVariables>
               <!-- The seeds of failed properties are tried first by the next run; they are no part of the sources. -->
               <jqwik.database>target/jqwik-database-${surefire.forkNumber}</jqwik.database>
-              <!-- 1 to 3: each JVM takes its ports from a range of its own. -->
+              <!-- Unique among the JVMs that run at the same time. Each takes its ports from a range of its own. -->
               <test.fork>${surefire.forkNumber}</test.fork>
             </systemPropertyVariables>
           </configuration>
@@ -503,8 +536,12 @@
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <includes>
-              <include>**/*IT.java</include>
+              <include>${test.process.included}</include>
             </includes>
+            <excludes>
+              <exclude>${test.process.excluded}</exclude>
+            </excludes>
+            <excludedGroups>${test.tags.excluded}</excludedGroups>
           </configuration>
           <executions>
             <execution>
@@ -591,6 +628,7 @@
           <java>
             <includes>
               <include>src/*/java/**/*.java</include>
+              <include>config/test-seeds/java/**/*.java</include>
             </includes>
             <palantirJavaFormat>
               <version>${palantir.version}</version>
@@ -629,6 +667,7 @@
           </sourceDirectories>
           <testSourceDirectories>
             <testSourceDirectory>src/test/java</testSourceDirectory>
+            <testSourceDirectory>config/test-seeds/java</testSourceDirectory>
           </testSourceDirectories>
           <includeTestSourceDirectory>true</includeTestSourceDirectory>
           <includeResources>false</includeResources>
@@ -766,6 +805,33 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+
+    <!-- -Pfull: also the other process tests, and the tests that need other programs. -->
+    <profile>
+      <id>full</id>
+      <properties>
+        <test.tags.excluded>long</test.tags.excluded>
+        <test.process.included>**/*IT.java</test.process.included>
+      </properties>
+    </profile>
+
+    <!-- -Pfull,long: also the bulk and soak tests. -->
+    <profile>
+      <id>long</id>
+      <properties>
+        <test.tags.excluded/>
+        <test.process.included>**/*IT.java</test.process.included>
+      </properties>
+    </profile>
+
+    <!-- -Pfull,only-full: the full tier without the tests that a plain `mvn verify` has just run. -->
+    <profile>
+      <id>only-full</id>
+      <properties>
+        <test.tags>full</test.tags>
+        <test.process.excluded>**/SmokeIT.java</test.process.excluded>
+      </properties>
     </profile>
 
     <profile>

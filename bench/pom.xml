@@ -14,6 +14,10 @@
   <name>bench</name>
   <description>Micro-benchmarks and the load driver</description>
 
+  <properties>
+    <test.forks>1</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.store</groupId>

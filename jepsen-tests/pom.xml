@@ -14,6 +14,10 @@
   <name>jepsen-tests</name>
   <description>Breaks real clusters and checks their histories</description>
 
+  <properties>
+    <test.forks>1</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.store</groupId>

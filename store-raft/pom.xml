@@ -14,6 +14,11 @@
   <name>store-raft</name>
   <description>The replicated keyspace: state machine, storage, consensus, watch hub</description>
 
+  <properties>
+    <!-- These tests wait more than those of the other modules. -->
+    <test.forks>5</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.store</groupId>

@@ -1,7 +1,7 @@
 package dev.store.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.store.bench.cluster.EtcdCluster;
 import dev.store.bench.compare.Comparison;
@@ -14,11 +14,13 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A second of the loads by etcd's protocol, on three real etcd processes and on three of Store's. */
 @Timeout(480)
+@Tag("long")
 class CompareIT {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final List<Job> JOBS = List.of(
@@ -37,7 +39,7 @@ class CompareIT {
 
     @Test
     void etcdAndStoreDoTheSameByTheSameClientCode() {
-        assumeTrue(
+        assertTrue(
                 EtcdCluster.find().isPresent(),
                 "there is no etcd to compare with; Debian has it in the package etcd-server");
         ByteArrayOutputStream progress = new ByteArrayOutputStream();

@@ -2,7 +2,7 @@ package dev.store.jepsen.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
 import java.io.IOException;
@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,8 +40,9 @@ class SpawnerTest {
     }
 
     @Test
+    @Tag("full")
     void aChildDoesNotOutliveAJvmThatIsKilled(@TempDir Path folder) throws Exception {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/setpriv")), "needs setpriv");
+        assertTrue(Files.isExecutable(Path.of("/usr/bin/setpriv")), "needs setpriv");
         ProcessHandle child = childOf(folder, Process::destroyForcibly);
 
         child.onExit().get(30, TimeUnit.SECONDS);

@@ -64,8 +64,6 @@ class PagesIT {
     private static List<Snippet> commands(String page) {
         return Snippet.of(page).stream()
                 .filter(snippet -> snippet.notRun().isEmpty())
-                .filter(snippet ->
-                        snippet.needs().isEmpty() || isThere(snippet.needs().get()))
                 .filter(snippet -> List.of("", "yaml").contains(snippet.language()))
                 .map(snippet -> snippet.at(BASE))
                 .toList();
@@ -79,6 +77,9 @@ class PagesIT {
     @ParameterizedTest
     @MethodSource("pagesWithCommands")
     void everyCommandOfThePageDoesWhatItSays(String page) {
+        assertThat(commands(page).stream().flatMap(snippet -> snippet.needs().stream()))
+                .as("programs that the page needs on the PATH")
+                .allMatch(PagesIT::isThere);
         new PageScript(commands(page)).run(store(folder));
     }
 

@@ -1,7 +1,7 @@
 package dev.store.jepsen.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.store.api.client.StoreClient;
 import dev.store.api.error.ErrorCode;
@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -36,6 +37,7 @@ class DiskSpaceIT {
     private static final long MIB = 1 << 20;
 
     @Test
+    @Tag("long")
     void theSpaceOfOverwrittenValuesComesBackByItself() {
         try (Cluster cluster = Cluster.start(1, Map.of("history.keep-time", "0s"));
                 StoreClient client = StoreClient.builder()
@@ -73,7 +75,7 @@ class DiskSpaceIT {
 
     @Test
     void aDiskThatIsNearlyFullIsToldAndRefusedBeforeItStopsTheMember() {
-        assumeTrue(Disk.obstacle().isEmpty(), Disk.obstacle());
+        assertTrue(Disk.obstacle().isEmpty(), Disk.obstacle());
         Layout layout = new Layout(1, Map.of(), false, true, false, false, List.of(), null);
         try (Cluster cluster = Cluster.start(layout);
                 StoreClient client =

@@ -1,7 +1,7 @@
 package dev.store.jepsen.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
@@ -19,10 +19,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,7 +41,7 @@ class EtcdctlIT {
     @BeforeAll
     static void find() {
         program = ForeignCommand.find("etcdctl").findFirst();
-        assumeTrue(program.isPresent(), "etcdctl is not on the PATH (expected: the package etcd-client)");
+        assertTrue(program.isPresent(), "etcdctl is not on the PATH (expected: the package etcd-client)");
     }
 
     @BeforeEach
@@ -241,7 +241,7 @@ class EtcdctlIT {
 
     /** It puts for a minute, 150 a second; whether that is fast enough is for a quiet machine to say. */
     @Test
-    @EnabledIfSystemProperty(named = "store.long", matches = "true")
+    @Tag("long")
     void itsCheckOfPerformanceComesToAVerdict() {
         Result check = etcdctl.run("check", "perf", "--load=s", "--prefix=" + name + "/");
 

@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Timeout;
  * store.state-bytes} together, prepared once as {@code bin/jepsen prepare} does, on nodes with the settings and the memory that
  * users get. {@code store.steps} names the steps, so that each can be tried by itself: see docs/reliability.md.
  */
+@Tag("long")
 @Timeout(3_600)
 class LargeStateIT {
     private static final long STATE_BYTES = Long.getLong("store.state-bytes", 320 << 20);
@@ -73,7 +75,7 @@ class LargeStateIT {
 
     @Test
     void membersAreGivenTheStateUnderSteadyWritesAndNobodyElseStallsOrEnds() {
-        String small = Boolean.getBoolean("store.long") ? "wiped,added,replaced,paused" : "replaced";
+        String small = "wiped,added,replaced,paused";
         String all = PREPARED_KEYS == 0 ? small : "added,added,away,wiped,added,replaced,paused";
         List<Step> steps = Stream.of(System.getProperty("store.steps", all).split(",", -1))
                 .map(name -> Step.valueOf(name.toUpperCase(Locale.ROOT)))

@@ -28,11 +28,11 @@ class OperationsIT {
     private static final List<Fault> OPERATIONS = List.of(
             Fault.MOVE_FOLDER, Fault.MOVE_ALL_ADDRESSES, Fault.COPY_ALL, Fault.OLD_DISK, Fault.RESTORE_SNAPSHOT);
 
-    private final long seed = Long.getLong("jepsen.seed", System.nanoTime());
+    private final long seed = Long.getLong("store.seed", 18);
 
     @Test
     void programsLiveThroughMovesCopiesReplacementsAndARestore() {
-        System.out.println("jepsen.seed=" + seed);
+        System.out.println("store.seed=" + seed);
         Random random = new Random(seed);
         Recorder recorder = new Recorder();
         Recorder.Worker worker = recorder.worker();

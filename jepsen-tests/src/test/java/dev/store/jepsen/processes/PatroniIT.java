@@ -1,7 +1,7 @@
 package dev.store.jepsen.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -49,8 +49,8 @@ class PatroniIT {
     void thePrimaryKeepsItsLeaderKeyWhileLeadersOfStoreAreKilled() throws Exception {
         Optional<Path> patroni = ForeignCommand.find("patroni").findFirst();
         Optional<Path> postgres = postgresPrograms();
-        assumeTrue(patroni.isPresent(), "patroni is not on the PATH (expected: the package patroni)");
-        assumeTrue(postgres.isPresent(), "no PostgreSQL in /usr/lib/postgresql (expected: the package postgresql)");
+        assertTrue(patroni.isPresent(), "patroni is not on the PATH (expected: the package patroni)");
+        assertTrue(postgres.isPresent(), "no PostgreSQL in /usr/lib/postgresql (expected: the package postgresql)");
         try (Cluster cluster = Cluster.create(3, Map.of());
                 ForeignCommand command = new ForeignCommand(user(patroni.orElseThrow()), folder, Map.of())) {
             cluster.nodes().forEach(Node::start);

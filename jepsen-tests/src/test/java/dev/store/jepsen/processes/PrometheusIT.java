@@ -1,7 +1,7 @@
 package dev.store.jepsen.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
@@ -47,7 +47,7 @@ class PrometheusIT {
 
     private ForeignCommand find(String program, Path in) {
         Optional<Path> found = ForeignCommand.find(program).findFirst();
-        assumeTrue(found.isPresent(), program + " is not on the PATH (expected: the package prometheus)");
+        assertTrue(found.isPresent(), program + " is not on the PATH (expected: the package prometheus)");
         return new ForeignCommand(List.of(found.orElseThrow().toString()), in, Map.of());
     }
 

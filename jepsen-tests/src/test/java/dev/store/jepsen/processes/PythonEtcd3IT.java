@@ -1,7 +1,7 @@
 package dev.store.jepsen.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.processes.ForeignCommand.Result;
@@ -28,7 +28,7 @@ class PythonEtcd3IT {
         Optional<Path> python = ForeignCommand.find("python3")
                 .filter(program -> python(program).run("-c", "import etcd3").exitCode() == 0)
                 .findFirst();
-        assumeTrue(
+        assertTrue(
                 python.isPresent(),
                 "no python3 on the PATH has the module etcd3 (expected: the package python3-etcd3)");
         Path script = Path.of(Objects.requireNonNull(PythonEtcd3IT.class.getResource("/etcd3_client.py"))

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A short random run; another seed, or a longer one, by {@code -Djepsen.seed=N -Djepsen.seconds=N}. */
+/** A short random run; another seed, or a longer one, by {@code -Dstore.seed=N -Djepsen.seconds=N}. */
 @ExtendWith(SharedCluster.class)
 @Timeout(1_800)
 class RandomFaultsIT {
@@ -43,12 +43,12 @@ class RandomFaultsIT {
 
     private static final int THIN = 300;
 
-    private final long seed = Long.getLong("jepsen.seed", System.nanoTime());
+    private final long seed = Long.getLong("store.seed", 18);
     private final Duration length = Duration.ofSeconds(Long.getLong("jepsen.seconds", 25));
 
     @Test
     void historiesUnderRandomKillsAndPausesKeepEveryPromise(Cluster cluster) {
-        System.out.println("jepsen.seed=" + seed);
+        System.out.println("store.seed=" + seed);
         Random random = new Random(seed);
         Recorder recorder = SharedCluster.newRecorder();
         String prefix = "random/" + seed + "/";
@@ -73,10 +73,11 @@ class RandomFaultsIT {
         report(recorder.history(), nemesis, verdicts);
     }
 
-    /** As {@code bin/jepsen run} does it: where it may, over a network that is cut; elsewhere processes are killed. */
+    /** A run with network partitions, as {@code bin/jepsen run} does it. */
     @Test
     void aRunWithAClusterOfItsOwnKeepsEveryPromise() {
-        FaultGroup faults = FaultGroup.PARTITION.obstacle().isEmpty() ? FaultGroup.PARTITION : FaultGroup.KILL;
+        FaultGroup faults = FaultGroup.PARTITION;
+        assertThat(faults.obstacle()).as("what this machine lacks").isEmpty();
         Path folder = Path.of("target", "jepsen", "run-" + seed);
 
         Outcome outcome = new Runner(System.out, true, Tampering.NONE)
@@ -121,7 +122,7 @@ class RandomFaultsIT {
 
     private void report(History history, Nemesis nemesis, List<Verdict> verdicts) {
         long ok = answered(history);
-        String summary = "jepsen.seed=" + seed + ": " + history.calls(KEYED).size() + " operations, " + ok + " ok, "
+        String summary = "store.seed=" + seed + ": " + history.calls(KEYED).size() + " operations, " + ok + " ok, "
                 + history.count(OpType.INFO) + " unknown; faults:\n  " + String.join("\n  ", nemesis.log());
         System.out.println(summary);
         boolean valid = verdicts.stream().allMatch(Verdict::valid) && ok >= THIN;

@@ -9,16 +9,16 @@ import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.cluster.PreparedState;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * How long a cluster that was stopped takes until it has a leader again, when all nodes start together with the memory that
- * the product gives them. A measurement, printed where {@code store.state-keys} says how much there is, {@code store.rounds}
- * how often.
+ * the product gives them. The test prints the times; {@code store.state-keys} sets the number of keys, and {@code
+ * store.rounds} the number of starts.
  */
-@EnabledIfSystemProperty(named = "store.state-keys", matches = "\\d+")
+@Tag("long")
 @Timeout(1_800)
 class StartUpIT {
     private static final int KEYS = Integer.getInteger("store.state-keys", 100_000);

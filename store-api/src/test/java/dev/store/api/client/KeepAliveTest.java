@@ -17,9 +17,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Leases are renewed in time, together, through failures, and their loss is told. */
 @Timeout(60)
+@Execution(ExecutionMode.CONCURRENT)
 class KeepAliveTest {
     private final FakeLeaseService.State state = new FakeLeaseService.State();
     private final FakeLeaseService first = new FakeLeaseService(state);

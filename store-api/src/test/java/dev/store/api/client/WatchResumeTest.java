@@ -13,11 +13,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ordered, unique and gap-free, over real sockets, with streams that break at random places; the seed is the name. */
 @Timeout(60)
+@Execution(ExecutionMode.CONCURRENT)
 class WatchResumeTest {
     private final FakeStore store = new FakeStore();
     private FakeMember one;

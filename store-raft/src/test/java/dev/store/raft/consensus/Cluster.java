@@ -46,9 +46,9 @@ public final class Cluster implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
-    private static final AtomicInteger NEXT_PORT = new AtomicInteger(5_000
-            + 5_000 * Integer.getInteger("test.fork", 1)
-            + ThreadLocalRandom.current().nextInt(1_000));
+    private static final AtomicInteger NEXT_PORT = new AtomicInteger(1_000
+            + 1_000 * Integer.getInteger("test.fork", 1)
+            + ThreadLocalRandom.current().nextInt(300));
 
     static {
         ExitUtils.disableSystemExit();

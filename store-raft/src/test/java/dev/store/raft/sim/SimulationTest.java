@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * (and runs only that one if no number is given).
  */
 class SimulationTest {
-    private static final long FIRST_SEED = 1;
+    private static final long FIRST_SEED = Long.getLong("store.seed", 1);
     private static final int DEFAULT_SEEDS = 300;
     private static final int FEWEST_SEEDS = 20;
     private static final Duration TIME_IN_A_BUILD = Duration.ofSeconds(25);

@@ -1,12 +1,12 @@
 package dev.store.raft.consensus.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.store.raft.consensus.folder.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,8 +17,8 @@ class SnapshotFilesTest {
     Path folder;
 
     @Test
+    @Tag("full")
     void tablesAreCopiedWhereTheyCannotBeLinked() throws IOException {
-        assumeThat(Files.isWritable(OTHER_FILE_SYSTEM)).isTrue();
         Files.writeString(folder.resolve("000001.sst"), "table");
         Path target = Files.createTempDirectory(OTHER_FILE_SYSTEM, "store-test");
         try {
