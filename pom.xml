@@ -109,7 +109,7 @@
     <!-- Flags only newer JDKs know; the profile below fills them in. -->
     <test.jvm.newer/>
     <!-- Tests end before the optimizing compiler has paid for the core that it takes from them. -->
-    <test.jvm>-Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+EnableDynamicAgentLoading -Xshare:auto ${test.jvm.newer}</test.jvm>
+    <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+EnableDynamicAgentLoading -Xshare:auto ${test.jvm.newer}</test.jvm>
   </properties>
 
   <dependencyManagement>

@@ -41,6 +41,8 @@ class KeepAliveTest {
                 .timeout(Duration.ofSeconds(30))
                 .inOrder()
                 .build();
+        // The first call of a JVM can take longer than a short lease lives.
+        client.kv().get("connect").join();
     }
 
     @AfterEach
@@ -200,7 +202,7 @@ class KeepAliveTest {
     void aLeaseThatNobodyAcknowledgesIsLostWhenItsTimeIsOver() throws Exception {
         first.silent(true);
         second.silent(true);
-        Lease lease = client.leases().open(Duration.ofSeconds(1)).join();
+        Lease lease = client.leases().open(Duration.ofSeconds(3)).join();
 
         StoreException cause = lease.lost().get(10, TimeUnit.SECONDS);
 

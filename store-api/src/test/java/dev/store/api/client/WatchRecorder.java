@@ -109,9 +109,9 @@ final class WatchRecorder implements WatchListener {
         notifyAll();
     }
 
-    /** Waits until this holds, at most 20 s. */
+    /** Waits until this holds, at most 60 s. */
     synchronized void await(BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (!condition.getAsBoolean()) {
             long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
             if (left <= 0) {
