@@ -201,6 +201,12 @@
         <version>${guava.version}</version>
       </dependency>
       <dependency>
+        <!-- The server and the command line bundle the same version, which is the one that the SBOM names. -->
+        <groupId>com.google.errorprone</groupId>
+        <artifactId>error_prone_annotations</artifactId>
+        <version>2.50.0</version>
+      </dependency>
+      <dependency>
         <groupId>com.google.api.grpc</groupId>
         <artifactId>proto-google-common-protos</artifactId>
         <version>${googleapis.protos.version}</version>

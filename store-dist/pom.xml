@@ -146,8 +146,7 @@
               <controlDir>${project.basedir}/src/deb/control</controlDir>
               <attach>false</attach>
               <skipPOMs>false</skipPOMs>
-              <!-- Nearly all of the content is jars, which are compressed already. -->
-              <compression>none</compression>
+              <compression>gzip</compression>
               <dataSet>
                 <data>
                   <type>archive</type>

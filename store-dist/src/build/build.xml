@@ -91,5 +91,13 @@
     <mkdir dir="${debian}/doc"/>
     <gzip src="${checkout}/CHANGELOG.md" destfile="${debian}/doc/changelog.gz"/>
     <copy file="${module}/src/deb/copyright" todir="${debian}/doc"/>
+    <copy file="${module}/src/deb/lintian-overrides" tofile="${debian}/share/lintian/overrides/store"/>
+    <copy file="${layout}/share/bash-completion/completions/store" todir="${debian}/share/bash-completion/completions"
+          encoding="UTF-8">
+      <filterchain>
+        <!-- The file is sourced, so it has no #! line. -->
+        <headfilter skip="1" lines="-1"/>
+      </filterchain>
+    </copy>
   </target>
 </project>

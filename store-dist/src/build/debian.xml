@@ -37,8 +37,8 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <directory>target/store/share/bash-completion</directory>
-      <outputDirectory>usr/share/bash-completion</outputDirectory>
+      <directory>target/debian/share</directory>
+      <outputDirectory>usr/share</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
