@@ -242,21 +242,21 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
-          <!-- Sets store.commit for version.properties. It is empty without git or .git; -Dstore.commit=ID overrides it. -->
+          <!-- Writes the commit to version.properties. It is empty without git or .git; -Dstore.commit=ID overrides it. -->
           <execution>
             <id>commit</id>
-            <phase>generate-resources</phase>
+            <phase>process-resources</phase>
             <goals>
               <goal>run</goal>
             </goals>
             <configuration>
-              <exportAntProperties>true</exportAntProperties>
               <target>
                 <!-- The explicit directory keeps git from reporting a repository that merely contains these sources. -->
                 <exec executable="sh" dir="${project.basedir}/.." outputproperty="store.commit" failifexecutionfails="false">
                   <arg value="-c"/>
                   <arg value="git --git-dir=.git rev-parse --short=12 HEAD 2>/dev/null || true"/>
                 </exec>
+                <replaceregexp file="${project.build.outputDirectory}/dev/store/server/version.properties" match="commit=.*" replace="commit=${store.commit}"/>
               </target>
             </configuration>
           </execution>
