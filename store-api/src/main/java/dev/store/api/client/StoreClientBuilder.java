@@ -25,7 +25,9 @@ public final class StoreClientBuilder {
     private @Nullable TraceContext trace;
     private @Nullable ConfigInstance caller;
 
-    StoreClientBuilder() {}
+    StoreClientBuilder() {
+        ProtobufCheck.requireSupportedVersion();
+    }
 
     /** {@code host:port} of some or all members, with commas between: 1 to 64. A missing port is 7400. */
     public StoreClientBuilder endpoints(String list) {
