@@ -27,6 +27,8 @@
     <module>jepsen-tests</module>
     <module>bench</module>
     <module>integrations/spring-boot-starter</module>
+    <module>store-bom</module>
+    <module>store-repository</module>
   </modules>
 
   <properties>
@@ -34,6 +36,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+    <!-- When to build sources jars, Javadoc and the Maven repository directory. Set by dist, full and long. -->
+    <repository.phase>none</repository.phase>
 
     <!-- What the product runs on. -->
     <ratis.version>3.3.0</ratis.version>
@@ -705,6 +709,49 @@
           </compilerArgs>
         </configuration>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-source-plugin</artifactId>
+        <version>3.3.1</version>
+        <executions>
+          <execution>
+            <id>sources</id>
+            <phase>${repository.phase}</phase>
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <version>3.12.0</version>
+        <executions>
+          <execution>
+            <id>javadoc</id>
+            <phase>${repository.phase}</phase>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <!-- Only the libraries for applications. The generated messages are documented in their protos. -->
+              <sourcepath>${project.basedir}/src/main/java</sourcepath>
+              <sourceFileIncludes>
+                <sourceFileInclude>dev/store/api/**/*.java</sourceFileInclude>
+                <sourceFileInclude>dev/store/spring/**/*.java</sourceFileInclude>
+                <sourceFileInclude>dev/store/testing/**/*.java</sourceFileInclude>
+              </sourceFileIncludes>
+              <doclint>none</doclint>
+              <quiet>true</quiet>
+              <use>false</use>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <bottom>Store ${project.version}, Apache License 2.0</bottom>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
@@ -774,6 +821,14 @@
       </build>
     </profile>
 
+    <!-- -Pdist: also the packages (store-dist) and the Maven repository directory (store-repository). -->
+    <profile>
+      <id>dist</id>
+      <properties>
+        <repository.phase>package</repository.phase>
+      </properties>
+    </profile>
+
     <!-- -Dfast: the inner loop. Compiles and tests only; a full verify still decides. -->
     <profile>
       <id>fast</id>
@@ -817,6 +872,7 @@
     <profile>
       <id>full</id>
       <properties>
+        <repository.phase>package</repository.phase>
         <test.tags.excluded>long</test.tags.excluded>
         <test.process.included>**/*IT.java</test.process.included>
       </properties>
@@ -826,6 +882,7 @@
     <profile>
       <id>long</id>
       <properties>
+        <repository.phase>package</repository.phase>
         <test.tags.excluded/>
         <test.process.included>**/*IT.java</test.process.included>
       </properties>

@@ -197,6 +197,12 @@
     </subpackage>
   </subpackage>
 
+  <subpackage name="repository" strategyOnMismatch="allowed">
+    <allow pkg="dev.store.repository"/>
+    <allow pkg="dev.store.testing"/>
+    <disallow pkg="dev.store"/>
+  </subpackage>
+
   <subpackage name="jepsen" strategyOnMismatch="allowed">
     <allow pkg="dev.store.jepsen"/>
     <allow pkg="dev.store.api"/>
