@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -43,14 +45,21 @@ class SnippetsDocTest {
                 .contains(snippet.squeezed().replace("\"127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420\"", "endpoints")));
     }
 
+    /** The sample application is built against the Maven repository directory by {@code ApplicationIT}. */
     @Test
     void theDependencyIsThatOfThisBuild() throws IOException {
-        String pom = Files.readString(MarkdownTable.root().resolve("store-api/pom.xml"));
+        Path root = MarkdownTable.root();
+        Matcher version = Pattern.compile("<version>(.+)</version>").matcher(Files.readString(root.resolve("pom.xml")));
+        assertThat(version.find()).isTrue();
+        String sample = Files.readString(root.resolve("store-repository/src/test/projects/application/pom.xml"));
+        String expected = Snippet.squeezed(sample).replace("<version>@project.version@</version>", "");
 
         assertThat(in("xml")).isNotEmpty().allSatisfy(snippet -> assertThat(
-                        snippet.lines().stream().map(String::strip).filter(line -> !line.endsWith("dependency>")))
-                .hasSize(3)
-                .allSatisfy(line -> assertThat(pom).contains(line)));
+                        snippet.squeezed().replace(version.group(), "").split("</?dependencies>|(?<=</dependency>)"))
+                .as("%s", snippet)
+                .allSatisfy(part -> assertThat(expected).contains(part)));
+        assertThat(MarkdownTable.lines("docs/java-client.md"))
+                .anyMatch(line -> line.contains("\"dev.store:store-bom:" + version.group(1) + "\""));
     }
 
     @Test
