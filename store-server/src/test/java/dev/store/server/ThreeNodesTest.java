@@ -17,35 +17,28 @@ import dev.store.api.v1.PutRequest;
 import dev.store.api.v1.PutResponse;
 import dev.store.api.v1.RemoveRequest;
 import dev.store.server.health.HealthMonitor;
+import dev.store.server.testing.SharedCluster;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(120)
 class ThreeNodesTest {
+    @RegisterExtension
+    static final SharedCluster SHARED = SharedCluster.withNamespacePerTest(3);
+
     private TestCluster cluster;
 
-    @TempDir
-    Path folder;
-
     @BeforeEach
-    void start() throws IOException {
-        cluster = TestCluster.start(folder, 3, Map.of());
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
+    void start() {
+        cluster = SHARED.get();
     }
 
     @Test

@@ -16,14 +16,13 @@ import dev.store.api.configuration.LiveConfig;
 import dev.store.api.configuration.Release;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.server.testing.SharedCluster;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -32,11 +31,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Java client against three real nodes. */
 @Timeout(120)
 class ConfigClientTest {
+    @RegisterExtension
+    static final SharedCluster SHARED = SharedCluster.withNamespacePerTest(3);
+
     private TestCluster cluster;
     private StoreClient store;
     private ConfigClient config;
@@ -45,8 +48,8 @@ class ConfigClientTest {
     Path folder;
 
     @BeforeEach
-    void start() throws IOException {
-        cluster = TestCluster.start(folder, 3, Map.of());
+    void start() {
+        cluster = SHARED.get();
         store = connect();
         config = store.config();
     }
@@ -54,12 +57,12 @@ class ConfigClientTest {
     @AfterEach
     void stop() {
         store.close();
-        cluster.close();
     }
 
     private StoreClient connect() {
         return StoreClient.builder()
                 .endpoints(cluster.nodes().stream().map(Node::clientEndpoint).collect(Collectors.joining(",")))
+                .namespace(SHARED.namespace())
                 .timeout(Duration.ofSeconds(20))
                 .build();
     }
@@ -236,7 +239,7 @@ class ConfigClientTest {
             assertThat(live.version("g/a").orElseThrow().stale()).isFalse();
         }
         config.delete("g/b").join();
-        Files.writeString(cache.resolve("default/g/broken.config"), "not what was written");
+        Files.writeString(cache.resolve(SHARED.namespace()).resolve("g/broken.config"), "not what was written");
         store.close();
         cluster.nodes().forEach(Node::stop);
 

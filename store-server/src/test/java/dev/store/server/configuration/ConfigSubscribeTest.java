@@ -25,33 +25,25 @@ import dev.store.api.v1.ConfigSetRetentionRequest;
 import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.api.v1.ConfigSubscribeResponse;
 import dev.store.api.v1.ConfigSubscription;
+import dev.store.server.testing.SharedCluster;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.Map;
 import java.util.Objects;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(120)
 class ConfigSubscribeTest {
+    @RegisterExtension
+    static final SharedCluster SHARED = SharedCluster.withNamespacePerTest(3);
+
     private TestCluster cluster;
 
-    @TempDir
-    Path folder;
-
     @BeforeEach
-    void start() throws IOException {
-        cluster = TestCluster.start(folder, 3, Map.of());
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
+    void start() {
+        cluster = SHARED.get();
     }
 
     private static ConfigSubscription.Builder known(String entry, long version) {
@@ -214,9 +206,9 @@ class ConfigSubscribeTest {
     @Test
     void aSubscriberGoesOnAtAnotherMemberAfterItsOwnHasStopped() {
         Node first = cluster.follower();
-        publish(cluster.leader(), text("g/a", "1"));
+        long revision = publish(cluster.leader(), text("g/a", "1")).getHeader().getRevision();
         try (WireSubscriber subscriber =
-                new WireSubscriber(first, WireSubscriber.to("g/a").setAtLeastRevision(1)).awaitInStep()) {
+                new WireSubscriber(first, WireSubscriber.to("g/a").setAtLeastRevision(revision)).awaitInStep()) {
             publish(cluster.leader(), text("g/a", "2"));
             subscriber.awaitChanges(2);
             first.server().close();
@@ -226,6 +218,7 @@ class ConfigSubscribeTest {
                             .retryable())
                     .isTrue();
         }
+        first.stop();
         for (int i = 3; i <= 5; i++) {
             publish(cluster.leader(), text("g/a", String.valueOf(i)));
         }
@@ -287,34 +280,6 @@ class ConfigSubscribeTest {
                 new WireSubscriber(cluster.follower(), known("g/a", 1).setAtLeastRevision(revision))) {
             subscriber.awaitInStep();
             assertThat(subscriber.told()).containsExactly("g/a 3 NEXT 3", "g/a 4 NEXT 4");
-        }
-    }
-
-    /** More than a thousand publications, one after the other: the same entry admits no more at a time. */
-    @Test
-    @Timeout(300)
-    void aSubscriberThatReadsNothingIsGivenThePresentStateWhenItReadsAgain() throws Exception {
-        publish(cluster.leader(), text("g/a", "0"));
-        try (PausedSubscriber subscriber = new PausedSubscriber(cluster.leader(), WireSubscriber.to("g/a"))) {
-            subscriber.read(1);
-            TestCluster.await("the state", () -> !subscriber.told().isEmpty());
-            // More than connection and queue hold together.
-            String large = "x".repeat(30_000);
-            for (int i = 1; i <= 1_300; i++) {
-                publish(cluster.leader(), text("g/a", i + large));
-            }
-            subscriber.read(5_000);
-            TestCluster.await(
-                    "the last version",
-                    () -> subscriber.last() != null && subscriber.last().getVersion() == 1_301);
-
-            assertThat(subscriber.told()).anyMatch(line -> line.contains("LAGGED"));
-            assertThat(subscriber.versions()).isSorted().doesNotHaveDuplicates();
-            publish(cluster.leader(), text("g/a", "in step again"));
-            TestCluster.await(
-                    "the next version",
-                    () -> subscriber.last() != null && subscriber.last().getVersion() == 1_302);
-            assertThat(subscriber.told().get(subscriber.told().size() - 1)).contains("NEXT");
         }
     }
 

@@ -14,35 +14,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.store.api.v1.HeartbeatOutcome;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.ResolveResponse;
+import dev.store.server.testing.SharedCluster;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What leader changes and restarts do to services: nothing. */
 @Timeout(180)
 class DiscoveryFailoverTest {
+    @RegisterExtension
+    static final SharedCluster SHARED = SharedCluster.withNamespacePerTest(3);
+
     private TestCluster cluster;
 
-    @TempDir
-    Path folder;
-
     @BeforeEach
-    void start() throws IOException {
-        cluster = TestCluster.start(folder, 3, Map.of());
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
+    void start() {
+        cluster = SHARED.get();
     }
 
     @Test

@@ -16,34 +16,27 @@ import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.ServiceSummary;
 import dev.store.api.v1.SetPolicyRequest;
 import dev.store.api.v1.WatchServicesRequest;
+import dev.store.server.testing.SharedCluster;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.Map;
 import java.util.Objects;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Watches of services over the wire, also while nodes stop and come back. */
 @Timeout(120)
 class ServiceWatchTest {
+    @RegisterExtension
+    static final SharedCluster SHARED = SharedCluster.withNamespacePerTest(3);
+
     private TestCluster cluster;
 
-    @TempDir
-    Path folder;
-
     @BeforeEach
-    void start() throws IOException {
-        cluster = TestCluster.start(folder, 3, Map.of());
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
+    void start() {
+        cluster = SHARED.get();
     }
 
     private static WatchServicesRequest.Builder of(String service) {

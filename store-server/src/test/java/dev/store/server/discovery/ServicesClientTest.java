@@ -19,6 +19,7 @@ import dev.store.api.discovery.ServiceQuery;
 import dev.store.api.discovery.ServiceState;
 import dev.store.api.discovery.ServiceWatch;
 import dev.store.api.discovery.StoreNameResolverProvider;
+import dev.store.server.testing.SharedCluster;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
 import io.grpc.ManagedChannel;
@@ -39,7 +40,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,11 +50,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Java client of services against three real nodes, some of which stop. */
 @Timeout(180)
 class ServicesClientTest {
+    @RegisterExtension
+    static final SharedCluster SHARED = SharedCluster.withNamespacePerTest(3);
+
     private TestCluster cluster;
     private StoreClient store;
 
@@ -62,19 +66,21 @@ class ServicesClientTest {
     Path folder;
 
     @BeforeEach
-    void start() throws IOException {
-        cluster = TestCluster.start(folder, 3, Map.of());
-        store = StoreClient.connect(endpoints());
+    void start() {
+        cluster = SHARED.get();
+        store = connect();
     }
 
     @AfterEach
     void stop() {
         store.close();
-        cluster.close();
     }
 
-    private String endpoints() {
-        return cluster.nodes().stream().map(Node::clientEndpoint).collect(Collectors.joining(","));
+    private StoreClient connect() {
+        return StoreClient.builder()
+                .endpoints(cluster.nodes().stream().map(Node::clientEndpoint).collect(Collectors.joining(",")))
+                .namespace(SHARED.namespace())
+                .build();
     }
 
     private ServiceState resolved(String service) {
@@ -196,7 +202,7 @@ class ServicesClientTest {
             assertThat(Objects.requireNonNull(before.state()).stale()).isFalse();
         }
         cluster.close();
-        try (StoreClient alone = StoreClient.connect(endpoints());
+        try (StoreClient alone = connect();
                 ServiceBalancer balancer = alone.services().lastKnown(known).balancer("s", BalancerOptions.DEFAULT)) {
             for (int call = 0; call < 10; call++) {
                 assertThat(balancer.pick().instance().address())

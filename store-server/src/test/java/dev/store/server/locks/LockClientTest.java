@@ -16,15 +16,14 @@ import dev.store.api.locks.LockClient;
 import dev.store.api.locks.LockSpec;
 import dev.store.api.locks.LockState;
 import dev.store.api.locks.Observation;
+import dev.store.server.testing.SharedCluster;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -33,23 +32,24 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The Java client's locks against three real nodes. */
 @Timeout(120)
 class LockClientTest {
-    @TempDir
-    Path folder;
+    @RegisterExtension
+    static final SharedCluster SHARED = SharedCluster.withNamespacePerTest(3);
 
     private TestCluster cluster;
     private StoreClient store;
     private LockClient locks;
 
     @BeforeEach
-    void start() throws IOException {
-        cluster = TestCluster.start(folder, 3, Map.of());
+    void start() {
+        cluster = SHARED.get();
         store = StoreClient.builder()
                 .endpoints(cluster.nodes().stream().map(Node::clientEndpoint).collect(Collectors.joining(",")))
+                .namespace(SHARED.namespace())
                 .timeout(Duration.ofSeconds(30))
                 .build();
         locks = store.locks();
@@ -58,7 +58,6 @@ class LockClientTest {
     @AfterEach
     void stop() {
         store.close();
-        cluster.close();
     }
 
     @Test
@@ -82,6 +81,7 @@ class LockClientTest {
 
     @Test
     void locksOfOneClientShareALeaseThatEndsWhenItIsNotUsed() {
+        Set<Long> ofOtherTests = leaseIds();
         assertThat(store.locks()).isSameAs(locks);
         HeldLock a =
                 locks.lock(LockSpec.exclusive("a").ttl(Duration.ofSeconds(1))).join();
@@ -92,9 +92,13 @@ class LockClientTest {
         a.unlock().join();
         b.unlock().join();
 
-        TestCluster.await(
-                "the lease has ended",
-                () -> cluster.leader().server().replica().leases().isEmpty());
+        TestCluster.await("the lease has ended", () -> ofOtherTests.containsAll(leaseIds()));
+    }
+
+    private Set<Long> leaseIds() {
+        return cluster.leader().server().replica().leases().stream()
+                .map(lease -> lease.id())
+                .collect(Collectors.toSet());
     }
 
     @Test

@@ -11,38 +11,31 @@ import dev.store.api.v1.LockResponse;
 import dev.store.api.v1.LockWaiter;
 import dev.store.server.locks.LockCaller.Pending;
 import dev.store.server.testing.Forwarder;
+import dev.store.server.testing.SharedCluster;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Locks while leaders change and members stop. */
 @Timeout(120)
 class LockLeaderChangeTest {
     private static final String LOCK = "lock";
 
-    @TempDir
-    Path folder;
+    @RegisterExtension
+    static final SharedCluster SHARED = SharedCluster.withNamespacePerTest(3);
 
     private TestCluster cluster;
 
     @BeforeEach
-    void start() throws IOException {
-        cluster = TestCluster.start(folder, 3, Map.of());
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
+    void start() {
+        cluster = SHARED.get();
     }
 
     @Test
@@ -121,6 +114,7 @@ class LockLeaderChangeTest {
                         .substring(stopping.clientEndpoint().lastIndexOf(':') + 1)));
                 StoreClient client = StoreClient.builder()
                         .endpoints(List.of(door.endpoint(), other))
+                        .namespace(SHARED.namespace())
                         .inOrder()
                         .build()) {
             // Its lease goes on, so that nothing is mended by the end of it.

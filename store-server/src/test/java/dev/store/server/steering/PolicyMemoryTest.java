@@ -21,10 +21,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Policies have a share of the heap by an estimate, which must be near what they take. */
 class PolicyMemoryTest {
     private static final int POLICIES = 1_500;
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final PolicyView view = new PolicyView(new PolicyRule((group, name, type, content) -> {
         try {
-            return new ObjectMapper().readTree(content.toByteArray());
+            return JSON.readTree(content.toByteArray());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

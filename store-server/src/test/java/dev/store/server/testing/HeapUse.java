@@ -17,6 +17,13 @@ public final class HeapUse {
             long with = used();
             drop.run();
             freed[i] = with - used();
+            if (i == ROUNDS / 2) {
+                // A majority of rounds that agree fixes the median, and each further round costs four full collections.
+                Arrays.sort(freed, 0, i + 1);
+                if (freed[i] - freed[0] <= freed[0] / 100) {
+                    return freed[i / 2];
+                }
+            }
         }
         Arrays.sort(freed);
         return freed[ROUNDS / 2];

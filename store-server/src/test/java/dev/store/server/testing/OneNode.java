@@ -1,33 +1,17 @@
 package dev.store.server.testing;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** One node over the wire for all tests of a class; each has names of its own, which begin with {@link #name}. */
-@Timeout(60)
+@Timeout(120)
 public abstract class OneNode {
-    @TempDir
-    static Path folder;
+    @RegisterExtension
+    static final SharedCluster CLUSTER = SharedCluster.of(1);
 
-    private static TestCluster cluster;
     private String name;
-
-    @BeforeAll
-    static void start() throws IOException {
-        cluster = TestCluster.start(folder, 1, Map.of());
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
-    }
 
     @BeforeEach
     void remember(TestInfo test) {
@@ -35,7 +19,7 @@ public abstract class OneNode {
     }
 
     protected final TestCluster.Node node() {
-        return cluster.node(0);
+        return CLUSTER.get().node(0);
     }
 
     /** The name of the running test. */

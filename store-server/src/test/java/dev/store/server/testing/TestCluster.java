@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -46,6 +47,7 @@ public final class TestCluster implements AutoCloseable {
     private final Map<String, String> settings;
     private final List<Node> nodes = new ArrayList<>();
     private final List<Forwarder> forwarders = new ArrayList<>();
+    private boolean disrupted;
 
     private TestCluster(Path folder, Map<String, String> settings) {
         this.folder = folder;
@@ -119,6 +121,7 @@ public final class TestCluster implements AutoCloseable {
 
     /** Starts one more node that waits to be added. */
     public Node startJoining(String name) throws IOException {
+        disrupted = true;
         Node node = new Node(name, freePort(), freePort());
         nodes.add(node);
         startNode(node, Map.of("cluster.join", "true"));
@@ -127,6 +130,7 @@ public final class TestCluster implements AutoCloseable {
 
     /** Starts a stopped node again on its data. */
     public void restart(Node node) throws IOException {
+        disrupted = true;
         startNode(node, Map.of("cluster.members", memberList()));
     }
 
@@ -137,6 +141,16 @@ public final class TestCluster implements AutoCloseable {
         nodes.set(nodes.indexOf(node), moved);
         restart(moved);
         return moved;
+    }
+
+    /** Whether a node was stopped, has failed or was added, or the leadership was moved. */
+    boolean wasDisrupted() {
+        return disrupted || nodes.stream().anyMatch(node -> node.server == null || node.fatal != null);
+    }
+
+    /** Sets the namespace of requests on the nodes' channels that name none. */
+    void useNamespace(String namespace) {
+        nodes.forEach(node -> node.namespace.set(namespace));
     }
 
     public List<Node> nodes() {
@@ -172,6 +186,7 @@ public final class TestCluster implements AutoCloseable {
 
     /** Has a node lead. */
     public void handLeadershipTo(Node target) {
+        disrupted = true;
         awaitServed("a transfer of leadership", () -> {
             String leader = leader().cluster()
                     .transferLeadership(TransferLeadershipRequest.newBuilder()
@@ -217,7 +232,12 @@ public final class TestCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        nodes.parallelStream().forEach(Node::stop);
+        // A thread for each node: stopping is mostly waiting, and the common pool may have only one.
+        CompletableFuture.allOf(nodes.stream()
+                        .map(node -> CompletableFuture.runAsync(
+                                node::stop, task -> new Thread(task, "stop-" + node.name).start()))
+                        .toArray(CompletableFuture<?>[]::new))
+                .join();
         forwarders.forEach(Forwarder::close);
     }
 
@@ -279,6 +299,7 @@ public final class TestCluster implements AutoCloseable {
         private final String name;
         private final int raftPort;
         private final int clientPort;
+        private final DefaultNamespace namespace = new DefaultNamespace();
         private int raftListenPort;
         private int dnsPort;
         private volatile @Nullable StoreServer server;
@@ -350,6 +371,7 @@ public final class TestCluster implements AutoCloseable {
             if (channel == null) {
                 channel = NettyChannelBuilder.forAddress("127.0.0.1", clientPort)
                         .usePlaintext()
+                        .intercept(namespace)
                         .maxInboundMessageSize(MAX_ANSWER_BYTES)
                         .build();
             }

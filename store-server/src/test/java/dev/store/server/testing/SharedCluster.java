@@ -1,0 +1,122 @@
+package dev.store.server.testing;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/**
+ * A JUnit extension that shares one {@link TestCluster} among the tests of a class. Register it in a static field.
+ *
+ * <p>A test may stop or add nodes and move the leadership; the next test then gets a new cluster. The cluster does not outlive
+ * its class, because three idle nodes use as much CPU in 15 seconds as it takes to start them.
+ */
+public final class SharedCluster implements BeforeEachCallback, AfterAllCallback {
+    private final int size;
+    private final boolean namespacePerTest;
+    private @Nullable Running running;
+    private String namespace = "default";
+    private int tests;
+
+    private record Running(TestCluster cluster, Path directory) {}
+
+    private SharedCluster(int size, boolean namespacePerTest) {
+        this.size = size;
+        this.namespacePerTest = namespacePerTest;
+    }
+
+    /** A cluster whose tests all use the default namespace, so each needs names of its own. */
+    public static SharedCluster of(int size) {
+        return new SharedCluster(size, false);
+    }
+
+    /** A cluster that gives each test an empty {@link #namespace}. Requests on the nodes' channels use it by default. */
+    public static SharedCluster withNamespacePerTest(int size) {
+        return new SharedCluster(size, true);
+    }
+
+    /** Returns the cluster, and starts it on first use. */
+    public synchronized TestCluster get() {
+        if (running == null) {
+            try {
+                Path directory = Files.createTempDirectory("store-cluster");
+                running = new Running(TestCluster.start(directory, size, Map.of()), directory);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        return running.cluster();
+    }
+
+    /** The namespace of the running test. */
+    public String namespace() {
+        return namespace;
+    }
+
+    @Override
+    public synchronized void beforeEach(ExtensionContext context) {
+        if (running != null && running.cluster().wasDisrupted()) {
+            discard(context);
+        }
+        TestCluster cluster = get();
+        if (namespacePerTest) {
+            namespace = "test-" + ++tests;
+            cluster.useNamespace(namespace);
+        }
+    }
+
+    @Override
+    public void afterAll(ExtensionContext context) {
+        discard(context);
+    }
+
+    private synchronized void discard(ExtensionContext context) {
+        if (running != null) {
+            context.getRoot()
+                    .getStore(ExtensionContext.Namespace.GLOBAL)
+                    .computeIfAbsent(Shutdowns.class, type -> new Shutdowns(), Shutdowns.class)
+                    .start(running);
+            running = null;
+        }
+    }
+
+    /**
+     * Stops clusters in the background, because Ratis idles for up to a second when it closes its log. JUnit closes this
+     * after the last test, which waits for all of them and reports their failures.
+     */
+    private static final class Shutdowns implements AutoCloseable {
+        private final List<CompletableFuture<Void>> started = new ArrayList<>();
+
+        void start(Running running) {
+            started.add(CompletableFuture.runAsync(
+                    () -> stop(running), task -> new Thread(task, "test-cluster-shutdown").start()));
+        }
+
+        private static void stop(Running running) {
+            running.cluster().close();
+            try (Stream<Path> files = Files.walk(running.directory())) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(file);
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public void close() {
+            CompletableFuture.allOf(started.toArray(CompletableFuture<?>[]::new))
+                    .join();
+        }
+    }
+}
