@@ -265,26 +265,4 @@ class ConfigClientTest {
                             && live.version("g/b").isEmpty());
         }
     }
-
-    @Test
-    void aListenerThatIsSlowGetsEveryVersionAllTheSame() {
-        CountDownLatch go = new CountDownLatch(1);
-        List<Long> numbers = new CopyOnWriteArrayList<>();
-        config.publish(Draft.of("g/a", "1")).join();
-        // All versions are kept.
-        try (ConfigSubscriber subscriber = config.follow().entry("g/a").start(change -> {
-            numbers.add(change.version().number());
-            if (numbers.size() == 2) {
-                awaitQuietly(go);
-            }
-        })) {
-            subscriber.begun().join();
-            for (int i = 2; i <= 340; i++) {
-                config.publish(Draft.of("g/a", String.valueOf(i))).join();
-            }
-            go.countDown();
-            TestCluster.await("the last version", () -> !numbers.isEmpty() && numbers.get(numbers.size() - 1) == 340);
-            assertThat(numbers).isSorted().doesNotHaveDuplicates();
-        }
-    }
 }

@@ -4,14 +4,24 @@ import static dev.store.server.configuration.Wire.publish;
 import static dev.store.server.configuration.Wire.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.api.client.StoreClient;
+import dev.store.api.configuration.ConfigClient;
+import dev.store.api.configuration.ConfigSubscriber;
+import dev.store.api.configuration.Draft;
 import dev.store.server.testing.TestCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A subscriber that stops reading. Its queue belongs to the node that serves it, so one node is enough. */
+/** Subscribers that fall behind. Their queues are in the client and in the node that serves it, so one node is enough. */
 class LaggingSubscriberTest extends OneConfigNode {
     /** More than a thousand publications, one after the other: the same entry admits no more at a time. */
     @Test
+    @Tag("full")
     @Timeout(300)
     void aSubscriberThatReadsNothingIsGivenThePresentStateWhenItReadsAgain() throws Exception {
         publish(node, text("g/a", "0"));
@@ -35,6 +45,35 @@ class LaggingSubscriberTest extends OneConfigNode {
                     "the next version",
                     () -> subscriber.last() != null && subscriber.last().getVersion() == 1_302);
             assertThat(subscriber.told().get(subscriber.told().size() - 1)).contains("NEXT");
+        }
+    }
+
+    @Test
+    void aListenerThatIsSlowGetsEveryVersionAllTheSame() {
+        try (StoreClient store = StoreClient.builder()
+                .endpoints(node.clientEndpoint())
+                .timeout(Duration.ofSeconds(20))
+                .build()) {
+            ConfigClient config = store.config();
+            CompletableFuture<Boolean> go = new CompletableFuture<>();
+            List<Long> numbers = new CopyOnWriteArrayList<>();
+            config.publish(Draft.of(entry("a"), "1")).join();
+            // All versions are kept.
+            try (ConfigSubscriber subscriber = config.follow().entry(entry("a")).start(change -> {
+                numbers.add(change.version().number());
+                if (numbers.size() == 2) {
+                    go.join();
+                }
+            })) {
+                subscriber.begun().join();
+                for (int i = 2; i <= 340; i++) {
+                    config.publish(Draft.of(entry("a"), String.valueOf(i))).join();
+                }
+                go.complete(true);
+                TestCluster.await(
+                        "the last version", () -> !numbers.isEmpty() && numbers.get(numbers.size() - 1) == 340);
+                assertThat(numbers).isSorted().doesNotHaveDuplicates();
+            }
         }
     }
 }

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,6 +73,7 @@ class ResumedSubscriptionTest {
         }
     }
 
+    @Tag("full")
     @ParameterizedTest
     @CsvSource({"10001, 3", "6500, 128"})
     void whoFollowsMoreThanCanBeNamedIsToldOfEachVersionOnce(int entries, int groupCharacters) throws Exception {

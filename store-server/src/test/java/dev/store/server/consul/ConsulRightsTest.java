@@ -6,11 +6,9 @@ import com.linecorp.armeria.common.HttpMethod;
 import dev.store.server.testing.CallerKinds;
 import dev.store.server.testing.OneNode;
 import dev.store.server.testing.RawHttp;
-import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestRights;
 import dev.store.server.testing.WhoMayCall;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +25,6 @@ class ConsulRightsTest extends OneNode {
         Map<String, ConsulRoutes.Route> routes =
                 new TreeMap<>(ConsulRoutes.all().routes());
         List<String> wrong = new ArrayList<>();
-        // The first request starts the server behind the port, and may take longer than the others may.
-        TestCluster.await("the port", () -> isOpen(http));
 
         for (var route : routes.entrySet()) {
             for (HttpMethod method : route.getValue().methods()) {
@@ -46,14 +42,6 @@ class ConsulRightsTest extends OneNode {
 
         assertThat(wrong).isNotEmpty();
         assertThat(wrong.stream().filter(line -> !line.isEmpty())).isEmpty();
-    }
-
-    private static boolean isOpen(RawHttp http) {
-        try {
-            return http.answer("GET", "/health", CallerKinds.ANONYMOUS, "").contains(" 200 ");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private static String name(String route, String caller) {

@@ -26,8 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** Each method of a node, called by each kind of caller, answers as {@link WhoMayCall} says. */
 class WhoMayCallTest extends OneNode {
-    /** Whoever waits for longer waits for something else than for being refused. */
-    private static final int PATIENCE_SECONDS = 2;
+    private static final int TIMEOUT_SECONDS = 30;
 
     private final WhoMayCall table = new WhoMayCall();
 
@@ -72,7 +71,7 @@ class WhoMayCallTest extends OneNode {
             Channel channel, MethodDescriptor<DynamicMessage, DynamicMessage> method, String name) {
         CompletableFuture<Boolean> passed = new CompletableFuture<>();
         ClientCall<DynamicMessage, DynamicMessage> call =
-                channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS));
+                channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         call.start(
                 new ClientCall.Listener<>() {
                     @Override

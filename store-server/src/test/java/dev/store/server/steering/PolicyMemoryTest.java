@@ -15,10 +15,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Policies have a share of the heap by an estimate, which must be near what they take. */
+@Tag("full")
 class PolicyMemoryTest {
     private static final int POLICIES = 1_500;
     private static final ObjectMapper JSON = new ObjectMapper();

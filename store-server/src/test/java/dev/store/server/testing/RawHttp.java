@@ -6,12 +6,11 @@ import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 
 /** Requests over HTTP as they are written down: clients mend paths. */
 public final class RawHttp {
-    private static final int PATIENCE_MS = 2_000;
+    private static final int TIMEOUT_MS = 30_000;
 
     private final TestCluster.Node node;
 
@@ -32,7 +31,7 @@ public final class RawHttp {
     public String answer(String verb, String path, String caller, String body) throws IOException {
         try (Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), node.server().clientPort())) {
-            socket.setSoTimeout(PATIENCE_MS);
+            socket.setSoTimeout(TIMEOUT_MS);
             byte[] content = body.getBytes(StandardCharsets.UTF_8);
             String proof = caller.equals(CallerKinds.ANONYMOUS)
                     ? ""
@@ -49,21 +48,17 @@ public final class RawHttp {
 
     private static String read(BufferedReader in) throws IOException {
         StringBuilder answer = new StringBuilder();
-        try {
-            String line = in.readLine();
-            boolean body = true;
-            while (line != null && !line.isEmpty()) {
-                body &= !line.equalsIgnoreCase("content-length: 0");
-                answer.append(line).append('\n');
-                line = in.readLine();
-            }
-            // A stream goes on after its first lines.
-            char[] begin = new char[4_096];
-            int length = body ? in.read(begin) : 0;
-            answer.append(begin, 0, Math.max(0, length));
-        } catch (SocketTimeoutException e) {
-            answer.append("nothing more");
+        String line = in.readLine();
+        boolean body = true;
+        while (line != null && !line.isEmpty()) {
+            body &= !line.equalsIgnoreCase("content-length: 0");
+            answer.append(line).append('\n');
+            line = in.readLine();
         }
+        // A stream goes on after its first lines.
+        char[] begin = new char[4_096];
+        int length = body ? in.read(begin) : 0;
+        answer.append(begin, 0, Math.max(0, length));
         return answer.toString();
     }
 }

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,7 @@ public final class TestCluster implements AutoCloseable {
     private final Map<String, String> settings;
     private final List<Node> nodes = new ArrayList<>();
     private final List<Forwarder> forwarders = new ArrayList<>();
+    private String namespace = "";
     private boolean disrupted;
 
     private TestCluster(Path folder, Map<String, String> settings) {
@@ -150,6 +152,7 @@ public final class TestCluster implements AutoCloseable {
 
     /** Sets the namespace of requests on the nodes' channels that name none. */
     void useNamespace(String namespace) {
+        this.namespace = namespace;
         nodes.forEach(node -> node.namespace.set(namespace));
     }
 
@@ -221,12 +224,14 @@ public final class TestCluster implements AutoCloseable {
 
     /** Waits until something holds, for at most 30 s. */
     public static void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+        long start = System.nanoTime();
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > deadline) {
+            long waited = System.nanoTime() - start;
+            if (waited > Duration.ofSeconds(30).toNanos()) {
                 throw new AssertionError("not within 30 s: " + what);
             }
-            java.util.concurrent.locks.LockSupport.parkNanos(5_000_000);
+            // Many conditions make a call, so a long wait polls less often: every 5 to 50 ms.
+            LockSupport.parkNanos(Math.max(5_000_000, Math.min(50_000_000, waited / 10)));
         }
     }
 
@@ -265,6 +270,7 @@ public final class TestCluster implements AutoCloseable {
         flags.put("client.listen", node.clientEndpoint());
         flags.put("raft.listen", "127.0.0.1:" + node.raftListenPort);
         flags.put("raft.advertise", node.raftEndpoint());
+        node.namespace.set(namespace);
         node.server = StoreServer.start(
                 SettingsLoader.load(new SettingsSources(null, Map.of(), flags)).settings(), (reason, cause) -> {
                     node.fatal = reason;

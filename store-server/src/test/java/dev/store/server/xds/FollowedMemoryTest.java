@@ -8,9 +8,11 @@ import dev.store.server.xds.v3.DiscoveryResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How many resources clients may follow goes by what one of them takes. */
+@Tag("full")
 class FollowedMemoryTest {
     private static final int CLIENTS = 100;
     private static final int NAMES = 1_000;

@@ -2,8 +2,12 @@ package dev.store.server.etcd.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import dev.store.api.v1.KVGrpc;
+import dev.store.api.v1.Put;
+import dev.store.api.v1.PutRequest;
 import dev.store.server.testing.CallerKinds;
 import dev.store.server.testing.MadeUpRequest;
 import dev.store.server.testing.OneNode;
@@ -25,7 +29,8 @@ class GatewayRightsTest extends OneNode {
 
     @Test
     void eachPathOfTheGatewayIsForThoseWhoMayCallTheMethodBehindIt() throws IOException {
-        CallerKinds callers = new CallerKinds(TestRights.enforce(node()));
+        TestRights rights = TestRights.enforce(node());
+        CallerKinds callers = new CallerKinds(rights);
         List<String> wrong = new ArrayList<>();
 
         for (var path : EtcdPaths.METHODS.entrySet()) {
@@ -33,6 +38,13 @@ class GatewayRightsTest extends OneNode {
             List<Boolean> passed = new ArrayList<>();
             for (String caller : CallerKinds.ALL) {
                 String name = caller + path.getKey().replace('/', '-');
+                if (path.getKey().equals("/election/observe")) {
+                    // An election without a leader sends no response.
+                    var unused = KVGrpc.newBlockingStub(rights.as("root"))
+                            .put(PutRequest.newBuilder()
+                                    .setPut(Put.newBuilder().setKey(ByteString.copyFromUtf8(name + "/1")))
+                                    .build());
+                }
                 passed.add(RawHttp.passes(
                         http.answer("POST", "/v3" + path.getKey(), caller, request(path.getValue(), name))));
                 callers.enforce();
