@@ -78,7 +78,8 @@ final class CommandTree {
         return build(BRANCHES.keySet(), context);
     }
 
-    private static CommandLine build(Collection<String> names, Context context) {
+    /** Builds the tree with only these top-level commands. */
+    static CommandLine build(Collection<String> names, Context context) {
         CommandLine root = new CommandLine(new RootCommand(context));
         BRANCHES.forEach((name, branch) -> {
             if (names.contains(name)) {

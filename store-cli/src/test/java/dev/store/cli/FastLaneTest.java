@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.cli.command.Context;
 import java.lang.reflect.Field;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -101,7 +102,7 @@ class FastLaneTest {
     }
 
     private Object byPicocli(String[] args) {
-        CommandLine root = CommandTree.build(context);
+        CommandLine root = CommandTree.build(List.of(args[0]), context);
         return root.parseArgs(args).subcommand().commandSpec().userObject();
     }
 
