@@ -15,6 +15,8 @@
   <description>An embedded Store for tests, with a JUnit extension and Spring Boot test support</description>
 
   <properties>
+    <!-- Each further test JVM would load the server again. -->
+    <test.forks>1</test.forks>
     <server.build>${project.basedir}/../store-server/target</server.build>
     <server.resources>${project.build.outputDirectory}/dev/store/testing/server</server.resources>
   </properties>
@@ -112,14 +114,6 @@
               <Automatic-Module-Name>store.testing</Automatic-Module-Name>
             </manifestEntries>
           </archive>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Each further JVM would load the server again. -->
-          <forkCount>1</forkCount>
         </configuration>
       </plugin>
       <plugin>

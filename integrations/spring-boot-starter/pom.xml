@@ -15,6 +15,11 @@
   <name>store-spring-boot-starter</name>
   <description>Configuration, discovery and locks of Store for applications of Spring Boot</description>
 
+  <properties>
+    <!-- Each further test JVM would load the server again. -->
+    <test.forks>1</test.forks>
+  </properties>
+
   <dependencyManagement>
     <dependencies>
       <dependency>
@@ -112,14 +117,6 @@
               <version>${spring-boot.version}</version>
             </path>
           </annotationProcessorPaths>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Each further JVM would load Spring and the server again. -->
-          <forkCount>1</forkCount>
         </configuration>
       </plugin>
       <plugin>

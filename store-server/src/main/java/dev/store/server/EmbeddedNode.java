@@ -5,7 +5,7 @@ import dev.store.api.v1.MemberRole;
 import dev.store.raft.Caller;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.consensus.FatalHandler;
-import dev.store.raft.consensus.RatisExit;
+import dev.store.raft.consensus.RatisIsolation;
 import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.server.records.RecordCommand;
 import dev.store.server.settings.ServerSettings;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class EmbeddedNode {
     static {
         LogSetup.embed();
-        RatisExit.disable();
+        RatisIsolation.apply();
     }
 
     private final ServerSettings settings;

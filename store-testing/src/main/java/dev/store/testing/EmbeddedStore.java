@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * {@code STORE_*} environment variables, writes warnings and errors to {@link System#err}, and never exits the JVM.
  */
 public final class EmbeddedStore implements AutoCloseable {
-    /** Far above the usual second or two, because build machines can be very busy. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    /** Far above the usual few seconds, because build machines can be very busy. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private static final long POLL_NANOS = 5_000_000;
 
@@ -149,7 +149,7 @@ public final class EmbeddedStore implements AutoCloseable {
     /**
      * Returns the leader, and waits for an election if necessary.
      *
-     * @throws IllegalStateException if fewer than a majority of the nodes are running, or no leader is elected within 90 seconds
+     * @throws IllegalStateException if fewer than a majority of the nodes are running, or no leader is elected within 3 minutes
      */
     public Node leader() {
         long start = System.nanoTime();

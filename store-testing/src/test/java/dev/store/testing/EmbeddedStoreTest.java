@@ -64,6 +64,15 @@ class EmbeddedStoreTest {
     }
 
     @Test
+    void theExampleOfTheManualRuns() {
+        try (EmbeddedStore store = EmbeddedStore.start()) {
+            StoreClient client = store.newNamespace().client();
+            client.kv().put("greeting", "hello").join();
+            assertThat(client.kv().get("greeting").join().utf8()).contains("hello");
+        }
+    }
+
+    @Test
     void theSharedClusterCannotBeStoppedOrClosed() {
         EmbeddedStore shared = EmbeddedStore.shared();
 

@@ -15,6 +15,10 @@ import java.util.logging.Logger;
 
 /** Uses a cluster in a fresh JVM, and fails if that leaves a trace in the JVM. {@link HostJvmIT} runs it. */
 final class HostProgram {
+    /** Idle threads of the JDK and of static pools, which all clusters of a JVM share. */
+    private static final String SHARED_POOLS = "CompletableFutureDelayScheduler|process reaper|timer\\d+"
+            + "|(peer-answers|storage-errors|startstop-support|grpc-default|armeria-common)-.*|ForkJoinPool.*";
+
     private HostProgram() {}
 
     public static void main(String[] arguments) throws Exception {
@@ -38,10 +42,10 @@ final class HostProgram {
         assertThat(Logger.getLogger("").getHandlers()).isEqualTo(logHandlers);
         long closed = System.nanoTime();
         while (!serverThreads().isEmpty()
-                && System.nanoTime() - closed < Duration.ofSeconds(3).toNanos()) {
+                && System.nanoTime() - closed < Duration.ofSeconds(60).toNanos()) {
             LockSupport.parkNanos(10_000_000);
         }
-        System.out.println(serverThreads());
+        assertThat(serverThreads()).isEmpty();
         // Left running on purpose: it must not keep the JVM alive, and its files must be deleted.
         System.out.println("serving on " + EmbeddedStore.shared().endpoints());
     }
@@ -64,6 +68,7 @@ final class HostProgram {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread ->
                         thread.getContextClassLoader() == ServerRuntime.get().loader())
+                .filter(thread -> !(thread.isDaemon() && thread.getName().matches(SHARED_POOLS)))
                 .map(Thread::getName)
                 .sorted()
                 .toList();

@@ -9,7 +9,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ApplicationContext;
 
-/** The example of docs/testing.md for a test without a cluster. */
+/** A test of an application that imports from Store, without a cluster. */
 @SpringBootTest(properties = "store.enabled=false")
 class DisabledByTestPropertyTest {
     @Test
