@@ -40,6 +40,14 @@ class SnippetsDocTest {
                 sources.append(Snippet.squeezed(Files.readString(file)));
             }
         }
+        // Examples that need JUnit's or Spring's test support are tests of their own modules.
+        for (String module : List.of("store-testing", "integrations/spring-boot-starter")) {
+            try (Stream<Path> files = Files.walk(MarkdownTable.root().resolve(module + "/src/test/java"))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    sources.append(Snippet.squeezed(Files.readString(file)));
+                }
+            }
+        }
 
         assertThat(in("java")).hasSizeGreaterThan(10).allSatisfy(snippet -> assertThat(sources.toString())
                 .contains(snippet.squeezed().replace("\"127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420\"", "endpoints")));
