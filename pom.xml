@@ -113,7 +113,8 @@
     <!-- Flags only newer JDKs know; the profile below fills them in. -->
     <test.jvm.newer/>
     <!-- Tests end before the optimizing compiler has paid for the core that it takes from them. -->
-    <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+EnableDynamicAgentLoading -Xshare:auto ${test.jvm.newer}</test.jvm>
+    <!-- Without dead space in the old generation, tests can measure the heap. Key stores of tests need no slow password hash. -->
+    <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -Dkeystore.pkcs12.keyPbeIterationCount=1 -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+EnableDynamicAgentLoading -Xshare:auto ${test.jvm.newer}</test.jvm>
   </properties>
 
   <dependencyManagement>
