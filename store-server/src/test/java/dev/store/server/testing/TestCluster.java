@@ -40,9 +40,9 @@ public final class TestCluster implements AutoCloseable {
 
     private static final int MAX_ANSWER_BYTES = 64 << 20;
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
-    private static final AtomicInteger NEXT_PORT = new AtomicInteger(5_000
-            + 5_000 * Integer.getInteger("test.fork", 1)
-            + ThreadLocalRandom.current().nextInt(1_000));
+    private static final AtomicInteger NEXT_PORT = new AtomicInteger(10_000
+            + 2_000 * Integer.getInteger("test.fork", 1)
+            + ThreadLocalRandom.current().nextInt(300));
 
     private final Path folder;
     private final Map<String, String> settings;
