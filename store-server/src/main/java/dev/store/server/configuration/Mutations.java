@@ -74,6 +74,12 @@ final class Mutations {
         return new Run<>(caller, change).attempt(1, false, AS_IT_IS);
     }
 
+    /** Completes when this member's views show a revision, or when the wait for that has timed out. */
+    CompletableFuture<Boolean> awaitViews(long revision) {
+        return records.fresh(AS_IT_IS.toBuilder().setAtLeastRevision(revision).build())
+                .handle((shown, failure) -> failure == null);
+    }
+
     private final class Run<T> {
         private final Caller caller;
         private final Change<T> change;

@@ -31,7 +31,7 @@ final class Retentions {
         } else {
             command.delete(target.key(RecordKind.CONFIG_POLICY));
         }
-        return parts.mutations().run(caller, new Mutations.Change<ConfigSetRetentionResponse>() {
+        var stored = parts.mutations().run(caller, new Mutations.Change<ConfigSetRetentionResponse>() {
             @Override
             public CompletableFuture<Mutations.Plan<ConfigSetRetentionResponse>> plan(long revision) {
                 return CompletableFuture.completedFuture(Mutations.Plan.of(command));
@@ -44,5 +44,9 @@ final class Retentions {
                         .build();
             }
         });
+        // A publication takes the retention from the view without a condition on it, so the caller's next one must find
+        // it there.
+        return stored.thenCompose(response ->
+                parts.mutations().awaitViews(response.getHeader().getRevision()).thenApply(shown -> response));
     }
 }
