@@ -534,7 +534,8 @@
               <!-- The seeds of failed properties are tried first by the next run; they are no part of the sources. -->
               <jqwik.database>target/jqwik-database-${surefire.forkNumber}</jqwik.database>
               <!-- Unique among the JVMs that run at the same time. Each takes its ports from a range of its own. -->
-              <test.fork>${surefire.forkNumber}</test.fork>
+              <!-- Without the sign, Maven would evaluate the placeholder to an empty string before Surefire sees it. -->
+              <test.fork>+${surefire.forkNumber}</test.fork>
             </systemPropertyVariables>
           </configuration>
         </plugin>

@@ -46,7 +46,7 @@ class SmokeIT {
         try {
             Await.until(Await.PATIENCE, "the first value", () -> read(events).contains("hello"));
 
-            run(store, "cluster", "kill", leader(store).substring(1));
+            run(store, "cluster", "kill", leader(store).replace("node", ""));
             run(store, "put", "greeting", "after-failover");
 
             assertThat(run(store, "get", "greeting")).contains("after-failover");
