@@ -18,6 +18,7 @@
   </licenses>
 
   <modules>
+    <module>static-checks.xml</module>
     <module>store-api</module>
     <module>store-raft</module>
     <module>store-server</module>
@@ -474,6 +475,12 @@
     </testResources>
     <pluginManagement>
       <plugins>
+        <!-- Configured in static-checks.xml, and named here so that `mvn spotless:apply` finds it. -->
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.10.4</version>
+        </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-clean-plugin</artifactId>
@@ -629,71 +636,6 @@
                 </requireMavenVersion>
               </rules>
             </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.10.4</version>
-        <configuration>
-          <java>
-            <includes>
-              <include>src/*/java/**/*.java</include>
-              <include>config/test-seeds/java/**/*.java</include>
-            </includes>
-            <palantirJavaFormat>
-              <version>${palantir.version}</version>
-            </palantirJavaFormat>
-            <removeUnusedImports/>
-            <endWithNewline/>
-          </java>
-        </configuration>
-        <executions>
-          <execution>
-            <id>format</id>
-            <!-- Before anything is compiled or tested: a line that is badly wrapped should not take minutes to be told. -->
-            <phase>validate</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-checkstyle-plugin</artifactId>
-        <version>3.6.0</version>
-        <dependencies>
-          <dependency>
-            <groupId>com.puppycrawl.tools</groupId>
-            <artifactId>checkstyle</artifactId>
-            <version>${checkstyle.version}</version>
-          </dependency>
-        </dependencies>
-        <configuration>
-          <configLocation>${root}/config/checkstyle/checkstyle.xml</configLocation>
-          <propertyExpansion>config.dir=${root}/config/checkstyle</propertyExpansion>
-          <sourceDirectories>
-            <sourceDirectory>src/main/java</sourceDirectory>
-          </sourceDirectories>
-          <testSourceDirectories>
-            <testSourceDirectory>src/test/java</testSourceDirectory>
-            <testSourceDirectory>config/test-seeds/java</testSourceDirectory>
-          </testSourceDirectories>
-          <includeTestSourceDirectory>true</includeTestSourceDirectory>
-          <includeResources>false</includeResources>
-          <includeTestResources>false</includeTestResources>
-          <consoleOutput>true</consoleOutput>
-          <violationSeverity>warning</violationSeverity>
-        </configuration>
-        <executions>
-          <execution>
-            <id>style</id>
-            <phase>validate</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
           </execution>
         </executions>
       </plugin>
@@ -886,7 +828,6 @@
       <properties>
         <repository.phase>package</repository.phase>
         <test.tags.excluded/>
-        <test.process.included>**/*IT.java</test.process.included>
       </properties>
     </profile>
 

@@ -93,20 +93,6 @@
       <artifactId>snappy-java</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- Run as processes: built before this module, absent from its class path. -->
-    <dependency>
-      <groupId>dev.store</groupId>
-      <artifactId>store-dist</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
   </dependencies>
 
   <build>
@@ -180,4 +166,26 @@
       </plugin>
     </plugins>
   </build>
+
+  <!-- The process tests need the distribution to be built first. Without them, this module builds at the same time as the server. -->
+  <profiles>
+    <profile>
+      <id>full</id>
+      <dependencies>
+        <dependency>
+          <groupId>dev.store</groupId>
+          <artifactId>store-dist</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>provided</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

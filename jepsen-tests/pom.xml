@@ -35,20 +35,6 @@
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
     </dependency>
-    <!-- The distribution under test is run as processes: built before this module, absent from its class path. -->
-    <dependency>
-      <groupId>dev.store</groupId>
-      <artifactId>store-dist</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
     <!-- Makes certificates. -->
     <dependency>
       <groupId>io.netty</groupId>
@@ -129,4 +115,26 @@
       </plugin>
     </plugins>
   </build>
+
+  <!-- The process tests need the distribution to be built first. Without them, this module builds at the same time as the server. -->
+  <profiles>
+    <profile>
+      <id>full</id>
+      <dependencies>
+        <dependency>
+          <groupId>dev.store</groupId>
+          <artifactId>store-dist</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>provided</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -1,0 +1,89 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!--
+  Checks the formatting and style of all modules. As a module without dependencies, it runs on the second core while store-api
+  compiles. It is in the root directory because Spotless reads only files below its module.
+-->
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.store</groupId>
+    <artifactId>store-parent</artifactId>
+    <version>0.2.0</version>
+    <relativePath>pom.xml</relativePath>
+  </parent>
+  <artifactId>static-checks</artifactId>
+  <packaging>pom</packaging>
+  <name>static-checks</name>
+
+  <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
+
+  <build>
+    <directory>target/static-checks</directory>
+    <plugins>
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <configuration>
+          <java>
+            <includes>
+              <include>*/src/*/java/**/*.java</include>
+              <include>integrations/spring-boot-starter/src/*/java/**/*.java</include>
+              <include>config/test-seeds/java/**/*.java</include>
+            </includes>
+            <palantirJavaFormat>
+              <version>${palantir.version}</version>
+            </palantirJavaFormat>
+            <removeUnusedImports/>
+            <endWithNewline/>
+          </java>
+        </configuration>
+        <executions>
+          <execution>
+            <id>format</id>
+            <phase>validate</phase>
+            <goals>
+              <goal>check</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-checkstyle-plugin</artifactId>
+        <version>3.6.0</version>
+        <dependencies>
+          <dependency>
+            <groupId>com.puppycrawl.tools</groupId>
+            <artifactId>checkstyle</artifactId>
+            <version>${checkstyle.version}</version>
+          </dependency>
+        </dependencies>
+        <configuration>
+          <configLocation>${root}/config/checkstyle/checkstyle.xml</configLocation>
+          <propertyExpansion>config.dir=${root}/config/checkstyle</propertyExpansion>
+          <sourceDirectories>
+            <sourceDirectory>${root}</sourceDirectory>
+          </sourceDirectories>
+          <includes>*/src/*/java/**/*.java,integrations/spring-boot-starter/src/*/java/**/*.java,config/test-seeds/java/**/*.java</includes>
+          <includeResources>false</includeResources>
+          <includeTestResources>false</includeTestResources>
+          <consoleOutput>true</consoleOutput>
+          <violationSeverity>warning</violationSeverity>
+        </configuration>
+        <executions>
+          <execution>
+            <id>style</id>
+            <phase>validate</phase>
+            <goals>
+              <goal>check</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>
