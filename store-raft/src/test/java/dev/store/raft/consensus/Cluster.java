@@ -43,7 +43,6 @@ import org.apache.ratis.util.ExitUtils;
 
 /** Replicas in this process, over real sockets and files, whose links can be cut. */
 public final class Cluster implements AutoCloseable {
-    /** Long enough for the first test of a JVM, which loads its classes while other JVMs do the same. */
     static final Duration PATIENCE = Duration.ofSeconds(45);
 
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();

@@ -95,6 +95,23 @@ class InterruptedCatchUpTest {
         assertThat(learner.division().getRaftConf()).as("after %s", installed).isEqualTo(current);
     }
 
+    /** A retry that ran under Ratis' lock would wait for another thread that needs the lock, and stop the leader for good. */
+    @Test
+    void whatFollowsAFailedChangeDoesNotRunUnderTheLockOfRatis() {
+        cluster.partition().mute("n2");
+        CompletableFuture<Boolean> underLock =
+                addLearner().handle((added, failure) -> Thread.holdsLock(leader.division()));
+        MembershipChange cancel = MembershipChange.newBuilder().setRemove("n2").build();
+
+        Cluster.await("the change to be canceled", () -> {
+            var unused =
+                    Cluster.get(cluster.replica("n1").changeMembership(cancel).handle((removed, failure) -> true));
+            return underLock.isDone();
+        });
+
+        assertThat(underLock.join()).isFalse();
+    }
+
     private CompletableFuture<?> addLearner() {
         PeerAddress address = cluster.address("n2");
         return cluster.replica("n1")

@@ -168,7 +168,10 @@ final class Reconfiguration {
             staging.set(started);
         }
         keepMoving(reply, started);
-        return reply.handle((answer, failure) -> {
+        // Ratis completes the reply while it holds the server's lock. A retry on that thread would wait for a thread of
+        // Ratis
+        // that needs the same lock.
+        return reply.handleAsync((answer, failure) -> {
             if (started != null) {
                 staging.compareAndSet(started, null);
                 if (started.cancelReason() != null) {
