@@ -43,7 +43,7 @@ import org.apache.ratis.util.ExitUtils;
 
 /** Replicas in this process, over real sockets and files, whose links can be cut. */
 public final class Cluster implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(45);
+    static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final AtomicInteger NEXT_PORT = new AtomicInteger(1_000
