@@ -23,6 +23,20 @@
       <groupId>dev.store</groupId>
       <artifactId>store-api</artifactId>
     </dependency>
+    <!-- Only for the build order: this module then uses the core that is free while store-server compiles. -->
+    <dependency>
+      <groupId>dev.store</groupId>
+      <artifactId>store-raft</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>

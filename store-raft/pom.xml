@@ -15,8 +15,8 @@
   <description>The replicated keyspace: state machine, storage, consensus, watch hub</description>
 
   <properties>
-    <!-- These tests wait more than those of the other modules. -->
-    <test.forks>5</test.forks>
+    <!-- These tests mostly wait for elections and timeouts. -->
+    <test.forks>6</test.forks>
   </properties>
 
   <dependencies>

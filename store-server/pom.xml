@@ -14,6 +14,11 @@
   <name>store-server</name>
   <description>The edge: the server process, its configuration, services and gateways</description>
 
+  <properties>
+    <!-- These tests mostly wait for elections and leases. With three JVMs, two cores were idle half of the time. -->
+    <test.forks>6</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.store</groupId>

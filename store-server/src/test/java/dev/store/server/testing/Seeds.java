@@ -1,6 +1,5 @@
 package dev.store.server.testing;
 
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
@@ -10,7 +9,8 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
  * {@code -Dstore.seed=N} with N. As a JUnit extension, this class adds that flag to the failure of a test.
  */
 public final class Seeds implements TestExecutionExceptionHandler {
-    private static final @Nullable Long OVERRIDE = parse(System.getProperty("store.seed", ""));
+    // RandomSeed has replaced "random" with a number before any test runs.
+    private static final @Nullable Long OVERRIDE = Long.getLong("store.seed");
 
     /** Returns the seed from {@code store.seed}, or the fixed seed if that property is not set. */
     public static long orElse(long fixed) {
@@ -23,19 +23,5 @@ public final class Seeds implements TestExecutionExceptionHandler {
             throw failure;
         }
         throw new AssertionError("repeat with -Dstore.seed=" + OVERRIDE + ": " + failure, failure);
-    }
-
-    private static @Nullable Long parse(String value) {
-        if (value.isEmpty()) {
-            return null;
-        }
-        if (value.equals("random")) {
-            return ThreadLocalRandom.current().nextLong(Integer.MAX_VALUE);
-        }
-        try {
-            return Long.valueOf(value);
-        } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("store.seed: " + value + " (expected: a number, or random)", e);
-        }
     }
 }

@@ -1,7 +1,8 @@
-package dev.store.raft.keyspace;
+package dev.store.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.raft.keyspace.SmallHeap;
 import dev.store.raft.v1.Command;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +13,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * Runs {@link SmallHeap} in a JVM with a small heap. It needs a core for most of a minute. Test classes start in alphabetical order, so
+ * in this package it starts first and runs while the consensus tests wait for elections.
+ */
 class SmallHeapTest {
     @TempDir
     Path folder;
