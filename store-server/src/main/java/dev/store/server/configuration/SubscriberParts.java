@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /** What all streams of subscribers share. */
@@ -24,9 +25,18 @@ record SubscriberParts(
     /** Most bytes of old versions that one subscriber is sent of one entry before it is told of a gap instead. */
     private static final long MAX_HISTORY_BYTES = 4L << 20;
 
-    /** Completes once the view is loaded, and shows at least this revision. */
+    /** How long a new subscriber waits for a majority. Well below the time after which the Java client starts from its cache. */
+    private static final long MAJORITY_TIMEOUT_MS = 1_000;
+
+    /**
+     * Completes once the view is loaded and shows at least this revision. If a majority responds, the view also shows everything that
+     * was published before the call. Without a majority, this member's last known state is better than none.
+     */
     CompletableFuture<Long> fresh(long revision) {
-        return records.fresh(serializable(revision));
+        return newest().copy()
+                .completeOnTimeout(0L, MAJORITY_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                .exceptionally(noMajority -> 0L)
+                .thenCompose(caughtUp -> records.fresh(serializable(revision)));
     }
 
     /** Completes once the view shows all that was acknowledged before the call. */

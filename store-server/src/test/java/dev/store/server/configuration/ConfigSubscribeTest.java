@@ -230,6 +230,17 @@ class ConfigSubscribeTest {
     }
 
     @Test
+    void aNewSubscriberAtAFollowerStartsWithTheLatestPublication() {
+        for (int i = 1; i <= 40; i++) {
+            publish(cluster.leader(), text("g/a", String.valueOf(i)));
+            try (WireSubscriber subscriber =
+                    new WireSubscriber(cluster.follower(), WireSubscriber.to("g/a")).awaitInStep()) {
+                assertThat(subscriber.told()).singleElement().asString().startsWith("g/a " + i + " ");
+            }
+        }
+    }
+
+    @Test
     void aMemberThatIsBehindASubscriberCatchesUpInsteadOfGoingBack() {
         for (int i = 1; i <= 40; i++) {
             publish(cluster.leader(), text("g/a", String.valueOf(i)));
