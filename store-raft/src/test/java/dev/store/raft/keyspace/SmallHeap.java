@@ -33,8 +33,8 @@ import java.util.Random;
  * A program for a JVM with half the heap of a node, which applies commands of each kind that are as large as they may be, and
  * deletions and lapses whose values are larger than the heap.
  */
-public final class SmallHeap implements AutoCloseable {
-    public static final int HEAP_MEBIBYTES = 256;
+final class SmallHeap implements AutoCloseable {
+    static final int HEAP_MEBIBYTES = 256;
 
     private static final int VALUES = 270;
     /** So many values may be kept by the commands of one entry. */

@@ -1,8 +1,7 @@
-package dev.store.raft;
+package dev.store.raft.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.raft.keyspace.SmallHeap;
 import dev.store.raft.v1.Command;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,13 +9,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Runs {@link SmallHeap} in a JVM with a small heap. It needs a core for most of a minute. Test classes start in alphabetical order, so
- * in this package it starts first and runs while the consensus tests wait for elections.
- */
+@Tag("full")
 class SmallHeapTest {
     @TempDir
     Path folder;
