@@ -11,6 +11,7 @@ import picocli.CommandLine.Command;
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             RunCommand.class,
+            SummaryCommand.class,
             CompareCommand.class,
             ReportCommand.class,
             MicroCommand.class,

@@ -30,8 +30,8 @@ public final class EtcdCluster extends Cluster {
 
     /** Starts a cluster and waits until each node knows the leader. */
     public static EtcdCluster start(int size) {
-        Path program = find().orElseThrow(() -> new ClusterException(
-                "no program etcd on the PATH (expected: version 3.4, as in Debian's package etcd-server)"));
+        Path program = find().orElseThrow(
+                        () -> new ClusterException("no etcd on the PATH; run bench/build-etcd, or install etcd"));
         return started(new EtcdCluster(program, size));
     }
 

@@ -15,20 +15,20 @@ final class Versions {
 
     private Versions() {}
 
-    /** By name, for the systems of a setup. */
-    static Map<String, Object> of(Setup setup) {
+    /** By name, for these systems. */
+    static Map<String, Object> of(Path home, List<Peer> peers) {
         Map<String, Object> versions = new LinkedHashMap<>();
-        for (Peer peer : setup.peers()) {
+        for (Peer peer : peers) {
             switch (peer) {
                 case ETCD ->
                     versions.put(
                             "etcd_version",
                             EtcdCluster.find()
-                                    .map(program -> firstLine(setup.home(), program.toString(), "--version")
+                                    .map(program -> firstLine(home, program.toString(), "--version")
                                             .replace("etcd Version: ", ""))
                                     .orElse(UNKNOWN));
                 case STORE, STORE_ETCD ->
-                    versions.put("store_commit", firstLine(setup.home(), "git", "describe", "--always", "--dirty"));
+                    versions.put("store_commit", firstLine(home, "git", "describe", "--always", "--dirty"));
                 case ZOOKEEPER -> versions.put("zookeeper_version", Info.MAJOR + "." + Info.MINOR + "." + Info.MICRO);
             }
         }

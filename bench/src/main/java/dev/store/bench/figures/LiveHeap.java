@@ -1,10 +1,5 @@
 package dev.store.bench.figures;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-
 /** What a Java process holds in its heap, without what the next collection would free. */
 public final class LiveHeap {
     private static final String TOTAL = "Total";
@@ -13,16 +8,7 @@ public final class LiveHeap {
 
     /** Bytes of all objects that are in use. Collects the garbage of the process, which stands still meanwhile. */
     public static long bytes(long pid) {
-        Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
-        try {
-            Process process = new ProcessBuilder(jcmd.toString(), Long.toString(pid), "GC.class_histogram")
-                    .redirectErrorStream(true)
-                    .start();
-            process.getOutputStream().close();
-            return total(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot run " + jcmd, e);
-        }
+        return total(Jcmd.run(pid, "GC.class_histogram"));
     }
 
     /** The last number of the line that adds all classes up: {@code Total 1234 56789}. */

@@ -32,6 +32,11 @@ public final class Driver {
 
     /** Prepares the workload, runs it, and returns its stretches: the cold one, if wanted, and the warm one. */
     public List<Measurement> run(Workload workload, Plan plan) {
+        return run(workload, plan, () -> {});
+    }
+
+    /** The same, with an action between the warm-up and the measurement. */
+    public List<Measurement> run(Workload workload, Plan plan, Runnable afterWarmUp) {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread thread = new Thread(task, "bench-timer");
             thread.setDaemon(true);
@@ -50,6 +55,7 @@ public final class Driver {
                 measurements.add(measure(workload.name(), "cold", plan.cold()));
             }
             pause(plan.warmUp().minus(plan.cold()));
+            afterWarmUp.run();
             measurements.add(measure(workload.name(), "warm", plan.measured()));
             loop.stop();
             awaitAnswers(workload.name(), loop);

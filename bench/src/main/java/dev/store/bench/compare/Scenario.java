@@ -1,0 +1,87 @@
+package dev.store.bench.compare;
+
+import dev.store.bench.figures.Measurement;
+import dev.store.bench.figures.ProcessFigures;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** A sequence of workloads on one fresh cluster, and the rows that it adds to the summary. */
+public enum Scenario {
+    /** A few writes a second, as a configuration store gets them, and then none. */
+    LOW_RATE {
+        @Override
+        void run(Trial trial) {
+            long puts = 10 * trial.interval().toSeconds();
+            Measurement slow = trial.sequentialPuts(puts, Duration.ofMillis(100));
+            trial.record("fresh cluster, 10 puts/s: p50, ms", slow.latency().p50() / 1e3);
+
+            Quiet.pause(trial.interval());
+            ProcessFigures idle = trial.idle();
+            trial.record(
+                    "idle: CPU of three nodes, % of a core",
+                    idle.cpuMicros() / 10.0 / trial.interval().toMillis());
+            trial.record("idle: memory per node, MiB", idle.residentBytes() / MEBIBYTE);
+        }
+    },
+    /** One client that sends each put as soon as the previous one has completed. */
+    SEQUENTIAL {
+        @Override
+        void run(Trial trial) {
+            Measurement first = trial.sequentialPuts(1_000, Duration.ZERO);
+            trial.record("first 1,000 sequential puts: p50, ms", first.latency().p50() / 1e3);
+
+            trial.sequentialPuts(2_000, Duration.ZERO);
+            Measurement later = trial.sequentialPuts(4_000, Duration.ZERO);
+            trial.record(
+                    "sequential puts 3,000 to 7,000: p50, ms", later.latency().p50() / 1e3);
+            trial.record("sequential puts 3,000 to 7,000: CPU per put, ms", later.serverMicrosPerOp() / 1e3);
+        }
+    },
+    /** Many clients, and then the workloads in which a few clients wait for each other. */
+    LOAD {
+        @Override
+        void run(Trial trial) {
+            recordPuts(trial, "64 clients", trial.load("put@64/9", trial.warmUp()));
+            Measurement crowd = trial.load("put@1000/99", trial.interval());
+            recordPuts(trial, "1,000 clients", crowd);
+            trial.record("1,000 clients: memory per node, MiB", crowd.server().residentBytes() / MEBIBYTE);
+
+            Measurement gets = trial.load("get@64/9", trial.warmUp().dividedBy(3));
+            trial.record("64 clients: linearizable gets/s", gets.perSecond());
+            Duration brief = trial.interval().dividedBy(2);
+            Measurement push = trial.load("config-push@100/9", brief);
+            trial.record("configuration push to 100 subscribers: versions/s", push.perSecond());
+            trial.record(
+                    "8 clients, a lock each: grants/s",
+                    trial.load("lock@8", brief).perSecond());
+            trial.record(
+                    "8 clients, one lock: hand-overs/s",
+                    trial.load("lock-contended@8", brief).perSecond());
+        }
+    };
+
+    private static final double MEBIBYTE = 1 << 20;
+
+    abstract void run(Trial trial);
+
+    private static void recordPuts(Trial trial, String clients, Measurement puts) {
+        trial.record(clients + ": puts/s", puts.perSecond());
+        trial.record(clients + ": p99, ms", puts.latency().p99() / 1e3);
+        trial.record(clients + ": CPU per put, µs", puts.serverMicrosPerOp());
+    }
+
+    String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Returns the scenario with this name on the command line. */
+    public static Scenario of(String label) {
+        return Arrays.stream(values())
+                .filter(scenario -> scenario.label().equals(label))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("scenario: \"" + label + "\" (expected: one of "
+                        + Arrays.stream(values()).map(Scenario::label).collect(Collectors.joining(", ")) + ")"));
+    }
+}

@@ -1,0 +1,52 @@
+package dev.store.bench.compare;
+
+import dev.store.bench.figures.Grid;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/** The results of a summary: the median of each system, and its factor to the first system in the same block. */
+final class SummaryTable {
+    private final List<Peer> peers;
+    private final Map<String, Map<Peer, List<Double>>> rows = new LinkedHashMap<>();
+
+    SummaryTable(List<Peer> peers) {
+        this.peers = peers;
+    }
+
+    /** Adds a result. The n-th results of all systems in a row are compared with each other. */
+    void add(String row, Peer peer, double value) {
+        rows.computeIfAbsent(row, unused -> new EnumMap<>(Peer.class))
+                .computeIfAbsent(peer, unused -> new ArrayList<>())
+                .add(value);
+    }
+
+    String markdown() {
+        List<String> head = new ArrayList<>(List.of("workload"));
+        peers.forEach(peer -> head.add(peer.label()));
+        peers.stream()
+                .skip(1)
+                .forEach(peer -> head.add(peer.label() + " / " + peers.get(0).label()));
+        List<List<String>> cells = new ArrayList<>(List.of(head));
+        rows.forEach((row, values) -> cells.add(cells(row, values)));
+        return Grid.of(cells);
+    }
+
+    private List<String> cells(String row, Map<Peer, List<Double>> values) {
+        List<String> cells = new ArrayList<>(List.of(row));
+        List<List<Double>> columns =
+                peers.stream().map(peer -> values.getOrDefault(peer, List.of())).toList();
+        columns.forEach(column -> cells.add(Spread.shorten(Spread.of(column).median())));
+        List<Double> base = columns.get(0);
+        for (List<Double> column : columns.subList(1, columns.size())) {
+            List<Double> factors = IntStream.range(0, base.size())
+                    .mapToObj(i -> column.get(i) / base.get(i))
+                    .toList();
+            cells.add(Spread.of(factors).asFactor());
+        }
+        return cells;
+    }
+}

@@ -1,0 +1,121 @@
+package dev.store.bench.compare;
+
+import dev.store.bench.cluster.Cluster;
+import dev.store.bench.cluster.ClusterException;
+import dev.store.bench.figures.Measurement;
+import dev.store.bench.figures.ProcessFigures;
+import dev.store.bench.figures.ThreadProfile;
+import dev.store.bench.load.Driver;
+import dev.store.bench.load.LoadSettings;
+import dev.store.bench.load.Plan;
+import dev.store.bench.load.SequentialLoad;
+import dev.store.bench.load.Servers;
+import dev.store.bench.load.Workload;
+import dev.store.bench.work.Job;
+import dev.store.bench.work.Session;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** One system's fresh cluster, on which a {@link Scenario} runs its workloads and records its results. */
+final class Trial implements AutoCloseable {
+    private static final int KEYS = 100_000;
+    private static final int VALUE_BYTES = 256;
+
+    private final Summary.Options options;
+    private final Peer peer;
+    private final PrintStream progress;
+    private final Cluster cluster;
+    private final Servers servers;
+    private final Map<String, Double> results = new LinkedHashMap<>();
+
+    Trial(Summary.Options options, Peer peer, PrintStream progress) {
+        this.options = options;
+        this.peer = peer;
+        this.progress = progress;
+        long start = System.nanoTime();
+        this.cluster = peer.start(options.home());
+        results.put("start of three nodes until all know the leader, s", (System.nanoTime() - start) / 1e9);
+        this.servers = new Servers(cluster.pids(), cluster.folder());
+    }
+
+    Duration warmUp() {
+        return options.warmUp();
+    }
+
+    Duration interval() {
+        return options.interval();
+    }
+
+    /** Puts keys one at a time, at the three nodes in turn, as etcd's own client does. */
+    Measurement sequentialPuts(long count, Duration period) {
+        Job job = Job.of("put@1/" + Peer.NODES, 1, 1);
+        try (Session session = peer.open(cluster, job.connections());
+                Workload puts = workload(session, job, new Driver(servers, progress))) {
+            ThreadProfile before = profile();
+            Measurement measured = SequentialLoad.run(puts, count, period, servers);
+            report(count + " sequential puts", before, count);
+            return measured;
+        }
+    }
+
+    /** Runs a job of {@code bench compare} at its highest rate. */
+    Measurement load(String name, Duration warmUp) {
+        Job job = Job.of(name, 1, Peer.NODES);
+        Driver driver = new Driver(servers, progress);
+        try (Session session = peer.open(cluster, job.connections());
+                Workload workload = workload(session, job, driver)) {
+            ThreadProfile[] before = {ThreadProfile.EMPTY};
+            Plan plan = new Plan(job.clients(), 0, warmUp, interval(), Duration.ZERO);
+            Measurement measured =
+                    driver.run(workload, plan, () -> before[0] = profile()).get(0);
+            if (!measured.errors().isEmpty()) {
+                throw new ClusterException(job.label() + " failed: " + measured.errors() + cluster.logs());
+            }
+            report(job.label(), before[0], measured.latency().count());
+            return measured;
+        }
+    }
+
+    /** Returns the CPU time that the nodes use during one interval without requests, and their memory at its end. */
+    ProcessFigures idle() {
+        ThreadProfile threads = profile();
+        ProcessFigures before = ProcessFigures.of(servers.pids());
+        Quiet.pause(interval());
+        ProcessFigures used = ProcessFigures.of(servers.pids()).since(before);
+        report("an idle second", threads, interval().toSeconds());
+        return used;
+    }
+
+    void record(String row, double value) {
+        progress.printf("bench: %s: %s: %s%n", peer.label(), row, Spread.shorten(value));
+        results.put(row, value);
+    }
+
+    Map<String, Double> results() {
+        return results;
+    }
+
+    private static Workload workload(Session session, Job job, Driver driver) {
+        return session.workload(job, LoadSettings.standard(KEYS, VALUE_BYTES, job.watchers()), driver)
+                .orElseThrow(() -> new IllegalArgumentException("this system has no workload " + job.label()));
+    }
+
+    private ThreadProfile profile() {
+        return options.profile() ? ThreadProfile.of(servers.pids()) : ThreadProfile.EMPTY;
+    }
+
+    private void report(String workload, ThreadProfile before, long operations) {
+        if (options.profile()) {
+            progress.printf(
+                    "%n%s, %s; all nodes, per operation:%n%s%n",
+                    peer.label(), workload, profile().since(before).table(operations));
+        }
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}
