@@ -25,6 +25,7 @@ import dev.store.server.health.Probes;
 import dev.store.server.http.HttpBehind;
 import dev.store.server.http.HttpPort;
 import dev.store.server.member.ClusterGuard;
+import dev.store.server.member.ForwardingService;
 import dev.store.server.member.GrpcMembers;
 import dev.store.server.member.MemberProof;
 import dev.store.server.member.MemberService;
@@ -67,6 +68,7 @@ public final class StoreServer implements AutoCloseable {
     private final ReadPool reads;
     private final HealthMonitor health;
     private final Server port;
+    private final ForwardingService forwarding;
     private final HttpBehind behind;
     private final NodeHttp http;
     private final NodeTracing tracing;
@@ -109,6 +111,8 @@ public final class StoreServer implements AutoCloseable {
             face.open(core, new Ports(grpc, routes));
         }
         grpc.addInternal(new MemberService(replica.localCalls(), core.figures()::complete));
+        forwarding = new ForwardingService(replica.localCalls(), threads.eventLoops());
+        grpc.addInternal(forwarding);
         health = new HealthMonitor(replica, grpc.services());
         behind = new HttpBehind(routes.add(new Probes(replica, health)));
         grpc.passHttp(behind.handover()).add(health.service());
@@ -226,6 +230,7 @@ public final class StoreServer implements AutoCloseable {
         Duration patience = settings.node().shutdownTimeout().dividedBy(3);
         replica.handOver(patience);
         port.shutdown();
+        forwarding.drain();
         replica.watchHub().close();
         faces.forEach(Face::stop);
         behind.close();

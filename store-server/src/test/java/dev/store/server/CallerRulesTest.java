@@ -28,7 +28,11 @@ class CallerRulesTest {
     void onlyServicesForMembersAreNotToldWhoAsks() throws IOException {
         assertThat(filesWith(GENERATED_SERVICE))
                 .containsExactlyInAnyOrder(
-                        "ClientList.java", "MemberService.java", "ReceiptSurvey.java", "VoucherService.java");
+                        "ClientList.java",
+                        "ForwardingService.java",
+                        "MemberService.java",
+                        "ReceiptSurvey.java",
+                        "VoucherService.java");
     }
 
     private static List<String> filesWith(Pattern pattern) throws IOException {

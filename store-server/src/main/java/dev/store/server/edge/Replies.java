@@ -37,10 +37,14 @@ public final class Replies {
     /** The result of a command, or the error that applying it ended with. */
     public static CommandResult successful(CommandResult result) {
         if (result.hasFailure()) {
-            Failure failure = result.getFailure();
-            throw new StoreException(code(failure.getCode()), failure.getMessage(), failure.getDetailsMap(), null);
+            throw toException(result.getFailure());
         }
         return result;
+    }
+
+    /** The error that a failure stands for. An unknown code becomes {@code INTERNAL}. */
+    public static StoreException toException(Failure failure) {
+        return new StoreException(code(failure.getCode()), failure.getMessage(), failure.getDetailsMap(), null);
     }
 
     /** Without a handler, answering a call that its caller has ended would throw. */

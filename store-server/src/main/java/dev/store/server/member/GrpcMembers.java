@@ -68,6 +68,7 @@ public final class GrpcMembers implements Members, AutoCloseable {
     public void disconnect(String clientEndpoint) {
         Peer gone = peers.remove(clientEndpoint);
         if (gone != null) {
+            gone.calls.close();
             gone.channel.shutdown();
         }
     }
@@ -94,12 +95,7 @@ public final class GrpcMembers implements Members, AutoCloseable {
         peers.keySet().stream()
                 .filter(endpoint -> !clientEndpoints.contains(endpoint))
                 .toList()
-                .forEach(endpoint -> {
-                    Peer gone = peers.remove(endpoint);
-                    if (gone != null) {
-                        gone.channel.shutdown();
-                    }
-                });
+                .forEach(this::disconnect);
     }
 
     @Override
@@ -134,9 +130,9 @@ public final class GrpcMembers implements Members, AutoCloseable {
         ManagedChannel channel = (encryption == null ? builder.usePlaintext() : builder.sslContext(encryption)).build();
         return new Peer(
                 channel,
-                new RemoteMember(clientEndpoint, channel, guard, patience),
+                new RemoteMember(clientEndpoint, channel, guard, patience, eventLoops.next()),
                 new Redial(channel, System::nanoTime));
     }
 
-    private record Peer(ManagedChannel channel, MemberCalls calls, Redial redial) {}
+    private record Peer(ManagedChannel channel, RemoteMember calls, Redial redial) {}
 }

@@ -20,6 +20,7 @@ import dev.store.raft.v1.MembershipChange;
 import dev.store.raft.v1.StateHashes;
 import dev.store.raft.v1.TimeToLiveReply;
 import dev.store.server.peer.v1.FollowingRequest;
+import dev.store.server.peer.v1.ForwardingGrpc;
 import dev.store.server.peer.v1.KeepAliveRequest;
 import dev.store.server.peer.v1.MemberGrpc;
 import dev.store.server.peer.v1.ReadIndexRequest;
@@ -31,6 +32,7 @@ import dev.store.server.peer.v1.TransferLeadershipRequest;
 import dev.store.server.peer.v1.TransferLeadershipResponse;
 import dev.store.server.settings.PeerSettings;
 import io.grpc.ManagedChannel;
+import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -51,18 +53,31 @@ final class RemoteMember implements MemberCalls {
     private final String endpoint;
     private final MemberGrpc.MemberFutureStub stub;
     private final PeerSettings patience;
+    private final Forwarder forwarder;
 
-    RemoteMember(String endpoint, ManagedChannel channel, ClusterGuard guard, PeerSettings patience) {
+    RemoteMember(String endpoint, ManagedChannel channel, ClusterGuard guard, PeerSettings patience, EventLoop loop) {
         this.endpoint = endpoint;
         this.stub = MemberGrpc.newFutureStub(channel)
                 .withInterceptors(new OwnContext())
                 .withCallCredentials(guard);
         this.patience = patience;
+        ForwardingGrpc.ForwardingStub streams = ForwardingGrpc.newStub(channel)
+                .withInterceptors(new OwnContext())
+                .withCallCredentials(guard);
+        this.forwarder = new Forwarder(() -> new ForwardingStream(endpoint, streams, loop, patience.proposeTimeout()));
+    }
+
+    /** Closes the long-lived calls to this member. Commands in flight still get their results. */
+    void close() {
+        forwarder.close();
     }
 
     @Override
     public CompletableFuture<CommandResult> propose(Command command) {
-        return changing(within(patience.proposeTimeout()).propose(command), Function.identity());
+        CompletableFuture<CommandResult> streamed = forwarder.tryPropose(command);
+        return streamed != null
+                ? streamed
+                : changing(within(patience.proposeTimeout()).propose(command), Function.identity());
     }
 
     @Override

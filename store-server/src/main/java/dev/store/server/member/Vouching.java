@@ -55,7 +55,8 @@ public final class Vouching implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        if (!needed.getAsBoolean()) {
+        // A stream is always checked, because it may still be open when access control is switched on.
+        if (!needed.getAsBoolean() && call.getMethodDescriptor().getType().clientSendsOneMessage()) {
             return next.startCall(call, headers);
         }
         String member = headers.get(ClusterGuard.MEMBER);
