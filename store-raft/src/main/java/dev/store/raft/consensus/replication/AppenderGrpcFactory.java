@@ -2,6 +2,7 @@ package dev.store.raft.consensus.replication;
 
 import dev.store.raft.consensus.transport.DurableVotes;
 import dev.store.raft.consensus.transport.GuardedServer;
+import dev.store.raft.consensus.transport.LinkDialer;
 import dev.store.raft.consensus.transport.PeerCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,11 +26,13 @@ final class AppenderGrpcFactory extends GrpcFactory {
     private static final String KEY = "store.appenders";
     private static final String SERVER = "store.server";
     private static final String CALLS = "store.calls";
+    private static final String LINKS = "store.links";
 
     private final @Nullable Appenders appenders;
     private final @Nullable ServerReference server;
     private final GrpcServices.@Nullable Customizer customizer;
     private final @Nullable SslContext dialing;
+    private final @Nullable LinkDialer links;
 
     /** The server, which does not exist yet when its port is described. */
     private static final class ServerReference {
@@ -54,14 +57,16 @@ final class AppenderGrpcFactory extends GrpcFactory {
         this.customizer = GrpcConfigKeys.Server.servicesCustomizer(parameters);
         PeerCalls calls = parameters == null ? null : parameters.get(CALLS, PeerCalls.class);
         this.dialing = calls == null ? null : calls.dialing();
+        this.links = parameters == null ? null : parameters.get(LINKS, LinkDialer.class);
     }
 
-    static Parameters parameters(Appenders appenders, PeerCalls calls) {
+    static Parameters parameters(Appenders appenders, PeerCalls calls, LinkDialer links) {
         Parameters parameters = new Parameters();
         parameters.put(KEY, appenders, Appenders.class);
         ServerReference server = new ServerReference();
         parameters.put(SERVER, server, ServerReference.class);
         parameters.put(CALLS, calls, PeerCalls.class);
+        parameters.put(LINKS, links, LinkDialer.class);
         DurableVotes votes = new DurableVotes(server::forceVotes);
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters, (builder, types) -> calls.customize(builder, types).intercept(votes));
@@ -96,10 +101,10 @@ final class AppenderGrpcFactory extends GrpcFactory {
 
     @Override
     public LogAppender newLogAppender(RaftServer.Division division, LeaderState state, FollowerInfo follower) {
-        if (appenders == null) {
+        if (appenders == null || links == null) {
             return super.newLogAppender(division, state, follower);
         }
-        LogAppender appender = new ForgivingAppender(division, state, follower);
+        LogAppender appender = new LinkAppender(division, state, follower, links);
         appenders.started(appender);
         return appender;
     }

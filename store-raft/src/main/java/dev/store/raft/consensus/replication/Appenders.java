@@ -35,6 +35,16 @@ public final class Appenders {
                 && !acknowledgedEarlier.contains(follower);
     }
 
+    /** Whether every running appender sends over a replication link, and so announces each commit by itself. */
+    public boolean allLinked() {
+        for (LogAppender appender : byFollower.values()) {
+            if (!LinkAppender.isLinked(appender) && appender.isRunning()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** The appender for a follower, if this member leads or once led; it may have stopped. */
     public @Nullable LogAppender of(RaftPeerId follower) {
         return byFollower.get(follower);

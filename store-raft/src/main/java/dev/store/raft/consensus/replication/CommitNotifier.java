@@ -11,7 +11,7 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
- * Tells followers soon that the newest entry is committed.
+ * Tells the followers that have no replication link that the newest entry is committed.
  *
  * <p>A follower learns the commit index from the next request of the leader. While writes keep coming that is the next
  * entry; after the last one Ratis leaves it to the heartbeat, up to half an election timeout later, and until then
@@ -49,7 +49,7 @@ public final class CommitNotifier {
 
     /** Nothing has followed the last entry that was applied here; never blocks. */
     public void settled() {
-        if (leadership.leading()) {
+        if (leadership.leading() && !appenders.allLinked()) {
             timer.execute(() -> {
                 newest++;
                 spread(newest, PATIENCE_MS);
@@ -77,7 +77,10 @@ public final class CommitNotifier {
         boolean told = true;
         for (LogAppender appender : appenders.of(raft.getRaftConf())) {
             FollowerInfo follower = appender.getFollower();
-            if (appender.isRunning() && follower.getCommitIndex() < committed && answers(follower)) {
+            if (appender.isRunning()
+                    && !LinkAppender.isLinked(appender)
+                    && follower.getCommitIndex() < committed
+                    && answers(follower)) {
                 told = false;
                 // To one that lacks entries these are sent; a heartbeat in their place would keep them from it.
                 if (quiet && follower.getMatchIndex() >= committed) {

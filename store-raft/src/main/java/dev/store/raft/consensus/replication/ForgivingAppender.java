@@ -6,6 +6,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a follower again what it had acknowledged and then lost, a torn end of its log for example.
@@ -20,14 +21,15 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
  * GrpcLogAppender.resetClient}), and heartbeats do not move the match index, so a write that needs this follower would wait for
  * the next write.
  */
-final class ForgivingAppender extends SnapshotAppender {
+class ForgivingAppender extends SnapshotAppender {
     ForgivingAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
         super(server, state, follower);
     }
 
     /** Called under the appender's lock, which guards the next index and the requests in flight. */
     @Override
-    public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat) throws RaftLogIOException {
+    public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
+            throws RaftLogIOException {
         FollowerInfo follower = getFollower();
         long lastSent = follower.getNextIndex() - 1;
         if (lastSent > Math.max(follower.getMatchIndex(), getRaftLog().getLastCommittedIndex())

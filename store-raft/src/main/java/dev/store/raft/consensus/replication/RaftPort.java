@@ -14,6 +14,7 @@ import dev.store.raft.consensus.log.CacheEviction;
 import dev.store.raft.consensus.proposal.PendingBatch;
 import dev.store.raft.consensus.proposal.Proposer;
 import dev.store.raft.consensus.transport.KnownEndpoints;
+import dev.store.raft.consensus.transport.LinkDialer;
 import dev.store.raft.consensus.transport.PeerCalls;
 import dev.store.raft.consensus.transport.PeerEncryption;
 import dev.store.raft.consensus.transport.PeerExecutor;
@@ -66,6 +67,7 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
     private final RaftServer guarded;
     private final RaftServer.Division division;
     private final PeerRoutes routes;
+    private final LinkDialer links;
     private final KnownEndpoints endpoints;
     private final RecipientCheck recipientCheck;
     /** Whether the division has a log. */
@@ -87,7 +89,9 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
         MemberTls tls = others.tls();
         PeerCalls calls = new PeerCalls(recipientCheck, appends, tls == null ? null : new PeerEncryption(tls));
         this.elections = new ElectionTimeouts(options.timings());
-        Parameters parameters = AppenderGrpcFactory.parameters(appenders, calls);
+        this.links = new LinkDialer(
+                self.toString(), calls.dialing(), peer -> endpoints.of(peer).raft());
+        Parameters parameters = AppenderGrpcFactory.parameters(appenders, calls, links);
         this.server = RaftServer.newBuilder()
                 .setServerId(self)
                 .setGroup(RaftGroup.valueOf(groupId, peers))
@@ -97,10 +101,12 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
         this.guarded = AppenderGrpcFactory.guardedServer(parameters);
+        calls.serveLinks(guarded);
         this.division = server.getDivision(groupId);
         this.routes = new PeerRoutes(server.getServerRpc());
         if (tls != null) {
             tls.whenRevoked(routes::renew);
+            tls.whenRevoked(links::disconnectAll);
         }
         appends.inlineWhile(this::follows);
     }
@@ -274,6 +280,7 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
             Thread.currentThread().interrupt();
         }
         appends.close();
+        links.close();
         IOException thrown = failure.get();
         if (thrown != null) {
             throw thrown;

@@ -3,11 +3,14 @@ package dev.store.raft.consensus.transport;
 import dev.store.raft.NamedThreads;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.thirdparty.io.grpc.InternalConfigurator;
 import org.apache.ratis.thirdparty.io.grpc.InternalConfiguratorRegistry;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannelBuilder;
@@ -31,11 +34,12 @@ public final class PeerCalls implements GrpcServices.Customizer {
             RaftServerProtocolServiceGrpc.getAppendEntriesMethod().getFullMethodName();
 
     private final RecipientCheck self;
-    private final Executor appends;
+    private final PeerExecutor appends;
     private final @Nullable PeerEncryption encryption;
+    private volatile @Nullable RaftServerAsynchronousProtocol server;
 
     /** @param encryption null without */
-    public PeerCalls(RecipientCheck self, Executor appends, @Nullable PeerEncryption encryption) {
+    public PeerCalls(RecipientCheck self, PeerExecutor appends, @Nullable PeerEncryption encryption) {
         this.self = self;
         this.appends = appends;
         this.encryption = encryption;
@@ -46,12 +50,22 @@ public final class PeerCalls implements GrpcServices.Customizer {
         return encryption == null ? null : encryption.dialing();
     }
 
+    /** Names the server that handles the requests on replication links. Must be called before the port opens. */
+    public void serveLinks(RaftServerAsynchronousProtocol guardedServer) {
+        server = guardedServer;
+    }
+
+    private LinkReceiver newLinkReceiver() {
+        return new LinkReceiver(
+                Objects.requireNonNull(server, "server")::appendEntriesAsync,
+                request -> appends.isInline() && self.refusal(request) == null);
+    }
+
     @Override
     public NettyServerBuilder customize(NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
         builder.withChildOption(ChannelOption.ALLOCATOR, PeerBuffers.ofProcess());
-        if (encryption != null) {
-            builder.protocolNegotiator(encryption);
-        }
+        builder.protocolNegotiator(new LinkNegotiator(encryption, this::newLinkReceiver))
+                .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS);
         // The last one sees a call first.
         return builder.intercept(self).intercept(new ServersOnly()).callExecutor(new ServerCallExecutorSupplier() {
             @Override

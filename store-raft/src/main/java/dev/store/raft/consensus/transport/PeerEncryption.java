@@ -41,7 +41,7 @@ public final class PeerEncryption implements ProtocolNegotiator {
      *
      * @param generation of the certificates that it was made with
      */
-    private record Encrypted(long generation, ProtocolNegotiator negotiator) {}
+    private record Encrypted(long generation, SslContext context, ProtocolNegotiator negotiator) {}
 
     public PeerEncryption(MemberTls tls) {
         this.tls = tls;
@@ -49,20 +49,29 @@ public final class PeerEncryption implements ProtocolNegotiator {
     }
 
     private Encrypted encrypted(long generation) {
-        return new Encrypted(
-                generation,
-                InternalProtocolNegotiators.serverTls(
-                        context(SslContextBuilder.forServer(tls.key()).clientAuth(ClientAuth.REQUIRE))));
+        SslContext context = context(SslContextBuilder.forServer(tls.key()).clientAuth(ClientAuth.REQUIRE));
+        return new Encrypted(generation, context, InternalProtocolNegotiators.serverTls(context));
     }
 
-    private ProtocolNegotiator now() {
+    private Encrypted now() {
         long generation = tls.generation();
         Encrypted current = encrypted;
         if (current.generation != generation) {
             current = encrypted(generation);
             encrypted = current;
         }
-        return current.negotiator;
+        return current;
+    }
+
+    /** Whether other members may connect without TLS. */
+    boolean takesPlain() {
+        return tls.takesPlain();
+    }
+
+    /** Adds the server side of TLS to a connection that is not gRPC's, with the same checks. */
+    void addTlsAfter(ChannelHandlerContext handler) {
+        handler.pipeline().addAfter(handler.name(), null, now().context.newHandler(handler.alloc()));
+        watch(handler.channel());
     }
 
     /** What other members are dialed with; null without encryption. */
@@ -123,7 +132,7 @@ public final class PeerEncryption implements ProtocolNegotiator {
                 var unused = context.close();
                 return;
             }
-            context.pipeline().addAfter(context.name(), null, (speaksTls ? now() : plain).newHandler(grpc));
+            context.pipeline().addAfter(context.name(), null, (speaksTls ? now().negotiator : plain).newHandler(grpc));
             context.fireUserEventTriggered(InternalProtocolNegotiationEvent.getDefault());
             if (speaksTls) {
                 watch(context.channel());

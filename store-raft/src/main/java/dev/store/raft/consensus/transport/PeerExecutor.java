@@ -29,9 +29,14 @@ public final class PeerExecutor implements Executor, AutoCloseable {
         this.follows = following;
     }
 
+    /** Whether a request of the leader may be handled on the thread that has read it. */
+    boolean isInline() {
+        return follows.getAsBoolean();
+    }
+
     @Override
     public void execute(Runnable task) {
-        if (follows.getAsBoolean()) {
+        if (isInline()) {
             task.run();
         } else {
             others.execute(task);

@@ -87,7 +87,9 @@ public final class RecipientCheck implements ServerInterceptor {
         };
     }
 
-    private @Nullable String refusal(Object message) {
+    /** Returns why a message must be refused; null if it may be handled. */
+    @Nullable
+    String refusal(Object message) {
         RaftRpcRequestProto request = request(message);
         if (request != null && !request.getReplyId().equals(id)) {
             if (request.getReplyId().equals(name)) {
