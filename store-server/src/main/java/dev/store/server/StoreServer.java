@@ -157,7 +157,7 @@ public final class StoreServer implements AutoCloseable {
                 () -> replica.info().leader() != null,
                 System::nanoTime,
                 cause -> faces.forEach(face -> face.cutOff(cause)));
-        threads.every(Duration.ofMillis(100), "health", health::check);
+        threads.every(Duration.ofMillis(250), "health", health::check);
         threads.every(settings.history().checkInterval(), "compaction", compaction::run);
         threads.every(Duration.ofSeconds(10), "connections", this::forgetGoneMembers);
         threads.every(Duration.ofSeconds(1), "cut off", cutOff);

@@ -6,7 +6,9 @@ import dev.store.raft.consensus.proposal.Proposer;
 import dev.store.raft.consensus.replication.CaughtUpMembers;
 import dev.store.raft.lease.LeaseKeeper;
 import dev.store.raft.v1.Command;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,6 +17,9 @@ import org.slf4j.LoggerFactory;
 final class PeriodicWork {
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicWork.class);
     private static final long EVERY_MS = 50;
+
+    /** A follower that keeps up has no leases and no proposals to time out. */
+    private static final long FOLLOWER_EVERY_MS = 250;
 
     private final Parts parts;
     /** Only the thread that watches the leader uses it. */
@@ -39,13 +44,17 @@ final class PeriodicWork {
     }
 
     void start(ReplicaThreads threads) {
-        var unused = threads.timer().scheduleWithFixedDelay(this::tick, EVERY_MS, EVERY_MS, TimeUnit.MILLISECONDS);
-        var unusedToo =
-                threads.watching().scheduleWithFixedDelay(this::watchLeader, EVERY_MS, EVERY_MS, TimeUnit.MILLISECONDS);
+        repeat(threads.timer(), EVERY_MS, this::tick);
+        repeat(threads.watching(), EVERY_MS, this::watchLeader);
+    }
+
+    /** Runs a task after a delay, and then again after the milliseconds that it returns, until the executor shuts down. */
+    private static void repeat(ScheduledExecutorService executor, long delayMs, LongSupplier task) {
+        var unused = executor.schedule(() -> repeat(executor, task.getAsLong(), task), delayMs, TimeUnit.MILLISECONDS);
     }
 
     /** What must be looked at often; never blocks. */
-    private void tick() {
+    private long tick() {
         try {
             Leadership.Term term = parts.leadership().current();
             if (term != null && !parts.stillLeads().test(term)) {
@@ -56,23 +65,28 @@ final class PeriodicWork {
                 parts.caughtUpMembers().look();
             }
             parts.proposer().expire();
-            parts.status().look();
+            if (parts.status().look() && !parts.leadership().leading()) {
+                return FOLLOWER_EVERY_MS;
+            }
         } catch (RuntimeException | Error e) {
             // After an error too: the timer would drop the job, and no lease would end any more.
             LOG.error("periodic work failed", e);
         }
+        return EVERY_MS;
     }
 
-    private void watchLeader() {
+    private long watchLeader() {
         try {
-            parts.failureDetector().look();
+            long quietMs = parts.failureDetector().look();
             watchFails = false;
+            return Math.max(EVERY_MS, quietMs);
         } catch (RuntimeException | Error e) {
             // A member that was removed fails each time until its process ends.
             if (!watchFails) {
                 watchFails = true;
                 LOG.error("the leader cannot be watched; tried again, and not told again until it works", e);
             }
+            return EVERY_MS;
         }
     }
 

@@ -84,8 +84,8 @@ final class Status {
         logBytes = Folders.bytes(logFolder);
     }
 
-    /** Looks whether this member keeps up; called several times a second, by one thread. */
-    void look() {
+    /** Checks and returns whether this member keeps up; called several times a second, by one thread. */
+    boolean look() {
         RaftServer.Division division = raft.division();
         DivisionInfo info = division.getInfo();
         keepsUp = readiness.look(
@@ -96,6 +96,7 @@ final class Status {
                         applied.index(),
                         division.getRaftLog().getLastCommittedIndex()),
                 System.nanoTime());
+        return keepsUp;
     }
 
     ReplicaInfo info() {

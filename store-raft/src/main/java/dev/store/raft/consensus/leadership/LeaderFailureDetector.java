@@ -68,12 +68,23 @@ public final class LeaderFailureDetector {
         this.overdueMs = electionMin.toMillis() * 3 / 5;
     }
 
-    /** Looks once; called often, by one thread, which may be kept for a moment. */
-    public void look() {
+    /**
+     * Checks the leader once. Called by one thread, which may be blocked for a moment.
+     *
+     * @return the milliseconds until a heartbeat can be overdue at the earliest; 0 if one is
+     */
+    public long look() {
         Following own = observer.own();
-        if (!overdue(own) || own.term() == givenUpTerm) {
-            return;
+        if (!overdue(own)) {
+            return own.leader().isEmpty() ? overdueMs : overdueMs - own.silentMs();
         }
+        if (own.term() != givenUpTerm) {
+            campaignIfGone(own);
+        }
+        return 0;
+    }
+
+    private void campaignIfGone(Following own) {
         Quorum quorum = observer.quorum();
         if (!quorum.all().contains(own.member()) || !refuses.test(own.leader())) {
             return;

@@ -158,7 +158,7 @@ public final class Proposer implements AutoCloseable {
             late = inFlight.stream()
                     .filter(batch -> batch.ageNanos() > timeout.toNanos())
                     .toList();
-            if (!leadership.leading()) {
+            if (!leadership.leading() && !queue.isEmpty()) {
                 // Refuses what is queued.
                 wake();
             }

@@ -19,7 +19,10 @@ import org.slf4j.LoggerFactory;
 
 /** How far this member has applied, and who waits for more. */
 public final class AppliedIndex {
-    private record Waiter(long target, CompletableFuture<Void> future) {}
+    private record Waiter(long target, CompletableFuture<Void> future, boolean brief) {}
+
+    /** Waking another thread costs more than completing this many brief waiters. */
+    private static final int FEW = 4;
 
     private static final Logger LOG = LoggerFactory.getLogger(AppliedIndex.class);
     private static final long TELL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -57,8 +60,25 @@ public final class AppliedIndex {
             drain(byIndex, newIndex, reached);
             drain(byRevision, newRevision, reached);
         }
-        if (!reached.isEmpty()) {
-            replies.execute(() -> reached.forEach(waiter -> waiter.future().complete(null)));
+        if (reached.size() <= FEW && allBrief(reached)) {
+            complete(reached);
+        } else {
+            replies.execute(() -> complete(reached));
+        }
+    }
+
+    private static boolean allBrief(List<Waiter> waiters) {
+        for (Waiter waiter : waiters) {
+            if (!waiter.brief()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static void complete(List<Waiter> waiters) {
+        for (Waiter waiter : waiters) {
+            waiter.future().complete(null);
         }
     }
 
@@ -69,6 +89,7 @@ public final class AppliedIndex {
                 : await(
                         byIndex,
                         wanted,
+                        false,
                         timeout,
                         () -> new StoreException(
                                 ErrorCode.NOT_READY,
@@ -78,11 +99,21 @@ public final class AppliedIndex {
 
     /** Completes when the revision is reached; fails with {@code REVISION_NOT_REACHED} after the timeout. */
     public CompletableFuture<Void> awaitRevision(long wanted, Duration timeout) {
+        return awaitRevision(wanted, false, timeout);
+    }
+
+    /** The same for the result of a write. It may complete on the apply thread, as the result does on the leader. */
+    CompletableFuture<Void> awaitWrite(long wanted, Duration timeout) {
+        return awaitRevision(wanted, true, timeout);
+    }
+
+    private CompletableFuture<Void> awaitRevision(long wanted, boolean brief, Duration timeout) {
         return revision >= wanted
                 ? CompletableFuture.completedFuture(null)
                 : await(
                         byRevision,
                         wanted,
+                        brief,
                         timeout,
                         () -> new StoreException(
                                 ErrorCode.REVISION_NOT_REACHED,
@@ -97,8 +128,8 @@ public final class AppliedIndex {
     }
 
     private CompletableFuture<Void> await(
-            PriorityQueue<Waiter> queue, long target, Duration timeout, Supplier<StoreException> error) {
-        Waiter waiter = new Waiter(target, new CompletableFuture<>());
+            PriorityQueue<Waiter> queue, long target, boolean brief, Duration timeout, Supplier<StoreException> error) {
+        Waiter waiter = new Waiter(target, new CompletableFuture<>(), brief);
         synchronized (lock) {
             if ((queue == byIndex ? index : revision) >= target) {
                 return CompletableFuture.completedFuture(null);

@@ -40,7 +40,7 @@ public final class ReadYourWrites {
                 switch (command.getKindCase()) {
                     // These change no revision by which they could be recognised.
                     case GRANT_LEASE, REVOKE_LEASE -> fresh.apply(PATIENCE);
-                    default -> applied.awaitRevision(result.getRevision(), PATIENCE);
+                    default -> applied.awaitWrite(result.getRevision(), PATIENCE);
                 };
         return shown.handle((done, late) -> result);
     }
