@@ -111,7 +111,7 @@ public final class StoreServer implements AutoCloseable {
             face.open(core, new Ports(grpc, routes));
         }
         grpc.addInternal(new MemberService(replica.localCalls(), core.figures()::complete));
-        forwarding = new ForwardingService(replica.localCalls(), threads.eventLoops());
+        forwarding = new ForwardingService(replica.localCalls()::propose, threads.eventLoops());
         grpc.addInternal(forwarding);
         health = new HealthMonitor(replica, grpc.services());
         behind = new HttpBehind(routes.add(new Probes(replica, health)));

@@ -8,11 +8,17 @@ import dev.store.api.client.StoreClient;
 import dev.store.api.client.StoreClientBuilder;
 import dev.store.raft.v1.Command;
 import dev.store.server.member.ClusterGuard;
+import dev.store.server.peer.v1.ForwardingGrpc;
 import dev.store.server.peer.v1.MemberGrpc;
+import dev.store.server.peer.v1.OutcomeBatch;
+import dev.store.server.peer.v1.ProposalBatch;
 import dev.store.server.peer.v1.VouchRequest;
 import dev.store.server.peer.v1.VoucherGrpc;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.stub.ClientCalls;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -40,6 +46,7 @@ class SwitchOverTest {
         try (TestCluster cluster = TestCluster.start(folder, 3, Map.of());
                 StoreClient administrator = client(cluster).build()) {
             Load unknown = new Load(client(cluster));
+            assertThat(whyAForgedStreamIsRefused(cluster.node(0))).contains("member \"n2\" does not vouch for it");
             administrator
                     .access()
                     .users()
@@ -64,16 +71,31 @@ class SwitchOverTest {
         }
     }
 
+    /** A stream that was opened while access control is off would outlive the switch. */
+    private static String whyAForgedStreamIsRefused(Node node) {
+        ClientCall<ProposalBatch, OutcomeBatch> call = node.channel()
+                .newCall(
+                        ForwardingGrpc.getForwardMethod(),
+                        CallOptions.DEFAULT
+                                .withDeadlineAfter(PATIENCE)
+                                .withCallCredentials(new ClusterGuard(clusterId(node), "n2")));
+        return String.valueOf(
+                catchThrowable(() -> ClientCalls.blockingUnaryCall(call, ProposalBatch.getDefaultInstance())));
+    }
+
     /** Who calls as a member, with all that a client can know, would have the rights of anybody. */
     private static String whyAForgerIsRefused(Node node, String member) {
+        return String.valueOf(catchThrowable(() -> MemberGrpc.newBlockingStub(node.channel())
+                .withDeadlineAfter(PATIENCE)
+                .withCallCredentials(new ClusterGuard(clusterId(node), member))
+                .propose(Command.getDefaultInstance())));
+    }
+
+    private static UUID clusterId(Node node) {
         String hint = String.valueOf(catchThrowable(() -> VoucherGrpc.newBlockingStub(node.channel())
                 .withDeadlineAfter(PATIENCE)
                 .vouch(VouchRequest.getDefaultInstance())));
-        UUID cluster = UUID.fromString(hint.replaceAll(".*expected: ([-0-9a-f]+).*", "$1"));
-        return String.valueOf(catchThrowable(() -> MemberGrpc.newBlockingStub(node.channel())
-                .withDeadlineAfter(PATIENCE)
-                .withCallCredentials(new ClusterGuard(cluster, member))
-                .propose(Command.getDefaultInstance())));
+        return UUID.fromString(hint.replaceAll(".*expected: ([-0-9a-f]+).*", "$1"));
     }
 
     private static StoreClientBuilder client(TestCluster cluster) {

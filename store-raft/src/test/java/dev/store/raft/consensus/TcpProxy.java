@@ -11,12 +11,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class TcpProxy implements AutoCloseable {
     private final ServerSocket server = new ServerSocket(Cluster.freePort(), 50, InetAddress.getLoopbackAddress());
     private final List<Connection> connections = new CopyOnWriteArrayList<>();
+    private volatile boolean refuseLinks;
 
     private static final class Connection {
         final Socket near;
         final Socket far;
         volatile boolean dropRequests;
         volatile boolean dropReplies;
+        volatile boolean link;
 
         Connection(Socket near, Socket far) {
             this.near = near;
@@ -40,6 +42,20 @@ final class TcpProxy implements AutoCloseable {
     void silence() {
         connections.forEach(connection -> connection.dropRequests = true);
         dropReplies();
+    }
+
+    /** The same for the present replication links only. */
+    void silenceLinks() {
+        connections.stream().filter(connection -> connection.link).forEach(link -> link.dropRequests = true);
+    }
+
+    /** Closes new replication links at their first bytes, as a member of an older version does. */
+    void refuseLinks(boolean refuse) {
+        refuseLinks = refuse;
+    }
+
+    int linksOpened() {
+        return (int) connections.stream().filter(connection -> connection.link).count();
     }
 
     /** The present connections lose everything that the target sends. */
@@ -77,12 +93,19 @@ final class TcpProxy implements AutoCloseable {
         }
     }
 
-    private static void copy(Connection connection, boolean requests) {
+    private void copy(Connection connection, boolean requests) {
         try (Socket from = requests ? connection.near : connection.far;
                 Socket to = requests ? connection.far : connection.near) {
             to.setTcpNoDelay(true);
             byte[] buffer = new byte[16 * 1024];
-            for (int count; (count = from.getInputStream().read(buffer)) >= 0; ) {
+            boolean first = requests;
+            for (int count; (count = from.getInputStream().read(buffer)) >= 0; first = false) {
+                if (first) {
+                    connection.link = buffer[0] == 's';
+                }
+                if (connection.link && refuseLinks) {
+                    return;
+                }
                 if (!(requests ? connection.dropRequests : connection.dropReplies)) {
                     to.getOutputStream().write(buffer, 0, count);
                 }

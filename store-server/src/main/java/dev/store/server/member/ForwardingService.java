@@ -2,7 +2,7 @@ package dev.store.server.member;
 
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
-import dev.store.raft.MemberCalls;
+import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.Failure;
 import dev.store.server.peer.v1.ForwardingGrpc;
@@ -19,19 +19,20 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 /** The leader's side of {@link ForwardingStream}: proposes the commands that followers forward, and returns their outcomes. */
 public final class ForwardingService extends ForwardingGrpc.ForwardingImplBase {
     private static final OutcomeBatch DRAINING =
             OutcomeBatch.newBuilder().setDraining(true).build();
 
-    private final MemberCalls calls;
+    private final Function<Command, CompletableFuture<CommandResult>> proposer;
     private final EventLoopGroup loops;
     private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
     private volatile boolean draining;
 
-    public ForwardingService(MemberCalls calls, EventLoopGroup loops) {
-        this.calls = calls;
+    public ForwardingService(Function<Command, CompletableFuture<CommandResult>> proposer, EventLoopGroup loops) {
+        this.proposer = proposer;
         this.loops = loops;
     }
 
@@ -84,7 +85,7 @@ public final class ForwardingService extends ForwardingGrpc.ForwardingImplBase {
         private void propose(Proposal proposal) {
             CompletableFuture<CommandResult> applied;
             try {
-                applied = calls.propose(proposal.getCommand());
+                applied = proposer.apply(proposal.getCommand());
             } catch (RuntimeException e) {
                 applied = CompletableFuture.failedFuture(e);
             }

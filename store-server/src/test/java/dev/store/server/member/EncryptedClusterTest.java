@@ -4,14 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
 import dev.store.api.client.StoreClient;
 import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.PutRequest;
 import dev.store.api.v1.StatusRequest;
+import dev.store.raft.v1.Asker;
 import dev.store.server.peer.v1.MemberGrpc;
 import dev.store.server.peer.v1.StandingRequest;
+import dev.store.server.settings.Endpoint;
 import dev.store.server.testing.TestAuthority;
 import dev.store.server.testing.TestCluster;
 import io.grpc.ManagedChannel;
@@ -55,6 +61,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
 
 /** Three members that take nothing but TLS. */
 @Timeout(60)
@@ -133,6 +140,69 @@ class EncryptedClusterTest {
                     .isBetween(Duration.ofDays(89), Duration.ofDays(90));
         } finally {
             channel.shutdownNow();
+        }
+    }
+
+    @Test
+    void replicationLinksNeedTlsAndTheCertificateOfAMember() throws Exception {
+        assertThat(isLinkGreeted(null, 'P')).isFalse();
+        assertThat(isLinkGreeted(null, 'T')).isFalse();
+        assertThat(isLinkGreeted(authority.write("client", "CN=client", List.of("client")), 'T'))
+                .isFalse();
+        assertThat(isLinkGreeted(strangers.write("foreign", "CN=node", MEMBERS), 'T'))
+                .isFalse();
+        assertThat(isLinkGreeted(authority.write("member", "CN=node", MEMBERS), 'T'))
+                .isTrue();
+    }
+
+    private static boolean isLinkGreeted(@Nullable X509Bundle certificate, char mode) throws Exception {
+        Endpoint raft = Endpoint.parse(cluster.node(0).raftEndpoint());
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(
+                certificate == null ? null : certificate.toKeyManagerFactory().getKeyManagers(),
+                new TrustManager[] {authority.ca().toTrustManager()},
+                null);
+        try (Socket plain = new Socket(raft.host(), raft.port())) {
+            plain.getOutputStream().write(("store-link/1" + mode).getBytes(StandardCharsets.US_ASCII));
+            Socket link =
+                    mode == 'P' ? plain : tls.getSocketFactory().createSocket(plain, raft.host(), raft.port(), true);
+            return link.getInputStream().readNBytes(Integer.BYTES).length == Integer.BYTES;
+        } catch (IOException refused) {
+            return false;
+        }
+    }
+
+    @Test
+    void theLeaderReplicatesOverEncryptedLinks() throws Exception {
+        Logger senders = (Logger) LoggerFactory.getLogger("dev.store.raft.consensus.replication.LinkSender");
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        senders.addAppender(log);
+        senders.setLevel(Level.DEBUG);
+        ManagedChannel channel = dial(null);
+        try {
+            cluster.leader()
+                    .server()
+                    .replica()
+                    .transferLeadership(Asker.getDefaultInstance(), "")
+                    .join();
+            TestCluster.await("a link to each follower", () -> {
+                synchronized (log) {
+                    return log.list.stream()
+                                    .filter(line -> line.getMessage().endsWith("over a link"))
+                                    .count()
+                            >= 2;
+                }
+            });
+
+            long revision = put(channel);
+
+            TestCluster.await("the write everywhere", () -> cluster.nodes().stream()
+                    .allMatch(node -> node.revision() >= revision));
+        } finally {
+            channel.shutdownNow();
+            senders.setLevel(null);
+            senders.detachAppender(log);
         }
     }
 

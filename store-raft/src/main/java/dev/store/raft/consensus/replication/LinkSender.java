@@ -126,6 +126,7 @@ final class LinkSender implements Link.Listener {
                     .build();
             announcedCommit = follower.getCommitIndex();
             active = true;
+            LOG.debug("replication to {} continues over a link", follower.getId());
             wake();
         } else if (upToDate && !dialed && now - retryAt >= 0) {
             dialed = true;
