@@ -1,5 +1,6 @@
 package dev.store.server;
 
+import dev.store.raft.NamedThreads;
 import dev.store.raft.consensus.FatalHandler;
 import dev.store.server.settings.EffectiveSettings;
 import dev.store.server.settings.ServerSettings;
@@ -20,6 +21,9 @@ final class NodeProcess implements FatalHandler {
     private final Duration patience;
     /** Null until the node has started. Guarded by this. */
     private @Nullable StoreServer server;
+
+    /** Guarded by this. */
+    private @Nullable Thread warmUp;
 
     private NodeProcess(ServerSettings settings) {
         this.settings = settings;
@@ -114,6 +118,9 @@ final class NodeProcess implements FatalHandler {
     }
 
     private synchronized void close() {
+        if (warmUp != null) {
+            warmUp.interrupt();
+        }
         if (server != null) {
             server.close();
             server = null;
@@ -123,6 +130,10 @@ final class NodeProcess implements FatalHandler {
     private synchronized void open() {
         try {
             server = StoreServer.start(settings, this);
+            if (settings.node().warmUp()) {
+                warmUp = new NamedThreads("store-warm-up").newThread(server.warmUp());
+                warmUp.start();
+            }
         } catch (TlsException e) {
             throw new StartFailure(ExitCode.BAD_SETTINGS, String.valueOf(e.getMessage()), e);
         } catch (IOException e) {

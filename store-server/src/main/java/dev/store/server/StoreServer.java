@@ -39,6 +39,7 @@ import dev.store.server.records.CutOff;
 import dev.store.server.records.RecordFeed;
 import dev.store.server.records.Records;
 import dev.store.server.retention.AutoCompaction;
+import dev.store.server.settings.Endpoint;
 import dev.store.server.settings.ServerSettings;
 import dev.store.server.snapshots.SnapshotStreams;
 import dev.store.server.tls.NodeTls;
@@ -211,6 +212,13 @@ public final class StoreServer implements AutoCloseable {
     /** The HTTP port; 0 if there is none. */
     public int httpPort() {
         return http.port();
+    }
+
+    /** Returns the warm-up of this node. The next clean-up of connections closes the one that it makes to this node. */
+    WarmUp warmUp() {
+        Endpoint listen = settings.client().listen();
+        String own = new Endpoint(listen.isWildcard() ? "127.0.0.1" : listen.host(), clientPort()).toString();
+        return new WarmUp(replica, () -> members.channel(own));
     }
 
     /** The replica behind the port. */

@@ -9,8 +9,9 @@ import java.time.Duration;
  * @param name unique in the cluster
  * @param data folder of everything it keeps
  * @param shutdownTimeout longest time that a stop may take
+ * @param warmUp whether the process warms up its request path after a start
  */
-public record NodeSettings(String name, Path data, Duration shutdownTimeout) {
+public record NodeSettings(String name, Path data, Duration shutdownTimeout, boolean warmUp) {
     static final Section SECTION = new Section("node");
     static final Setting<String> NAME =
             SECTION.setting("name", Kind.NAME, "n1", "Name of this node, unique in the cluster. Never changes.");
@@ -24,8 +25,13 @@ public record NodeSettings(String name, Path data, Duration shutdownTimeout) {
             Kind.duration("1s", "10m"),
             "15s",
             "Longest time between SIGTERM and the end of the process; past it the process ends at once.");
+    private static final Setting<Boolean> WARM_UP = SECTION.setting(
+            "warm-up",
+            Kind.SWITCH,
+            "true",
+            "Once the node is ready, send a few dozen health checks and empty log entries, so that the first writes are fast.");
 
     NodeSettings(Values values) {
-        this(values.get(NAME), values.get(DATA), values.get(SHUTDOWN_TIMEOUT));
+        this(values.get(NAME), values.get(DATA), values.get(SHUTDOWN_TIMEOUT), values.get(WARM_UP));
     }
 }

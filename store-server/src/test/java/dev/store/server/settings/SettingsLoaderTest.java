@@ -103,7 +103,8 @@ class SettingsLoaderTest {
     void defaultsMakeANodeOnLoopbackThatIsAClusterOfItsOwn() {
         ServerSettings settings = load(Map.of(), Map.of());
 
-        assertThat(settings.node()).isEqualTo(new NodeSettings("n1", Path.of("store-data"), Duration.ofSeconds(15)));
+        assertThat(settings.node())
+                .isEqualTo(new NodeSettings("n1", Path.of("store-data"), Duration.ofSeconds(15), true));
         assertThat(settings.client())
                 .isEqualTo(new ClientSettings(
                         new Endpoint("127.0.0.1", 7400),
@@ -144,7 +145,7 @@ class SettingsLoaderTest {
         InitialMember b = new InitialMember("b", new Endpoint("b.example", 2), new Endpoint("b.example", 1));
         assertThat(settings)
                 .isEqualTo(new ServerSettings(
-                        new NodeSettings("a", Path.of("/var/lib/store"), Duration.ofMinutes(1)),
+                        new NodeSettings("a", Path.of("/var/lib/store"), Duration.ofMinutes(1), true),
                         new ClientSettings(
                                 new Endpoint("0.0.0.0", 1),
                                 client,

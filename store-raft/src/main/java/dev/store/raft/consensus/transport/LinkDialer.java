@@ -8,7 +8,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import javax.net.ssl.SSLParameters;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
@@ -24,7 +23,6 @@ import org.apache.ratis.thirdparty.io.netty.channel.SimpleChannelInboundHandler;
 import org.apache.ratis.thirdparty.io.netty.channel.group.ChannelGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.group.DefaultChannelGroup;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandler;
 import org.apache.ratis.util.NettyUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -119,12 +117,7 @@ public final class LinkDialer implements Executor, AutoCloseable {
             context.writeAndFlush(LinkProtocol.preface(tls != null));
             context.pipeline().addFirst(LinkProtocol.frameDecoder());
             if (tls != null) {
-                SslHandler handshake = tls.newHandler(context.alloc(), address.getHost(), address.getPort());
-                // As gRPC does, so that a link accepts the same certificates.
-                SSLParameters parameters = handshake.engine().getSSLParameters();
-                parameters.setEndpointIdentificationAlgorithm("HTTPS");
-                handshake.engine().setSSLParameters(parameters);
-                context.pipeline().addFirst(handshake);
+                context.pipeline().addFirst(tls.newHandler(context.alloc(), address.getHost(), address.getPort()));
             }
             context.executor().schedule(() -> closeUnlessGreeted(context), OPEN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         }
