@@ -34,10 +34,6 @@ final class HashedKey implements Comparable<HashedKey> {
         return UnsafeByteOperations.unsafeWrap(bytes);
     }
 
-    int size() {
-        return bytes.length;
-    }
-
     @Override
     public int hashCode() {
         return hash;

@@ -1,9 +1,10 @@
 package dev.store.raft.keyspace;
 
 import com.google.protobuf.ByteString;
-import dev.store.raft.storage.ClockCache;
 import dev.store.raft.storage.OrderedReader;
+import dev.store.raft.storage.RowCache;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,31 +12,38 @@ import org.jspecify.annotations.Nullable;
  * it what it has written.
  */
 final class NewestRecords implements RecordSource {
-    /** What an entry costs beside key and value: objects and their headers, a slot of the table. */
-    private static final int ENTRY_BYTES = 264;
-
     private final CurrentRecords stored;
-    private final ClockCache<HashedKey, KeyRecord> cache;
+    private final Function<byte[], byte @Nullable []> storedRows;
+    private final RowCache cache;
+
+    /** Used by the apply thread only. */
+    private final RowWriter row = new RowWriter(1024);
 
     NewestRecords(OrderedReader newest, long cacheBytes) {
         this.stored = new CurrentRecords(newest);
-        this.cache = new ClockCache<>(
-                cacheBytes,
-                (key, found) -> ENTRY_BYTES + key.size() + found.value().size());
+        this.storedRows = newest::get;
+        this.cache = new RowCache(cacheBytes);
     }
 
     /** Notes changes that are in the storage now. To be called before readers are told of their revision. */
     void written(List<RevisionEvents> revisions) {
         for (RevisionEvents revision : revisions) {
             for (KeyEvent event : revision.events()) {
-                cache.put(new HashedKey(event.scopedKey()), event.current());
+                byte[] key = Rows.current(event.scopedKey());
+                KeyRecord current = event.current();
+                if (current == null) {
+                    cache.remove(key);
+                } else {
+                    LoggedChange.encodeRecord(row, current).put(cache, key);
+                }
             }
         }
     }
 
     @Override
     public @Nullable KeyRecord get(ByteString scopedKey) {
-        return cache.get(new HashedKey(scopedKey), key -> stored.get(key.bytes()));
+        byte[] found = cache.get(Rows.current(scopedKey), storedRows);
+        return found == null ? null : LoggedChange.decodeRecord(found);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.store.raft.keyspace;
 
 import com.google.protobuf.ByteString;
+import dev.store.raft.storage.RowCache;
 import dev.store.raft.storage.WriteImage;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -55,6 +56,12 @@ final class RowWriter {
     /** Adds what was built to an image, as the value of a row, and begins the next one in the same buffer. */
     void put(WriteImage image, byte[] key) {
         image.put(key, bytes, size);
+        size = 0;
+    }
+
+    /** The same for a cache. */
+    void put(RowCache cache, byte[] key) {
+        cache.put(key, bytes, size);
         size = 0;
     }
 

@@ -54,6 +54,10 @@ final class RocksOptions implements AutoCloseable {
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setStatsDumpPeriodSec(0);
         this.rows = family(table().setFilterPolicy(filter))
+                // Each put first reads its key, which is seldom in the memtable. The filter takes a fiftieth of the
+                // memtable's size.
+                .setMemtablePrefixBloomSizeRatio(0.02)
+                .setMemtableWholeKeyFiltering(true)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setBottommostCompressionType(CompressionType.ZSTD_COMPRESSION);
         // One way of compression for all levels, or no file could go down a level without being written anew. Keys that

@@ -1,0 +1,203 @@
+package dev.store.raft.storage;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cache of rows in front of the storage, bounded by bytes. Thread-safe.
+ *
+ * <p>Rows are appended to a ring of large blocks, and the newest block overwrites the oldest. The garbage collector therefore sees a few
+ * hundred arrays, however many rows there are. A row that is read shortly before it would be overwritten is appended again. The index is
+ * set-associative: a key can be in one of eight slots, and a new key replaces the oldest row of its set.
+ *
+ * <p>A writer must change the storage first and call {@link #put} afterwards. A reader that loaded the old row cannot store it after
+ * that, because a loaded row is kept only if no put for its key has happened since the load began. No lock is held during a load, which
+ * may take as long as a disk hangs.
+ */
+@SuppressWarnings("ByteBufferBackingArray") // Every block comes from ByteBuffer.allocate.
+public final class RowCache {
+    /** Also the size of the largest row that is cached. */
+    private static final int MAX_BLOCK_BYTES = 256 << 10;
+
+    private static final int MIN_BLOCKS = 8;
+    private static final int WAYS = 8;
+
+    /** The index has a slot for this many bytes of the cache. */
+    private static final int BYTES_PER_SLOT = 256;
+
+    /** A row is stored as the lengths of its key and value, the key, and the value. */
+    private static final int HEADER_BYTES = 2 * Integer.BYTES;
+
+    /** A power of two. */
+    private static final int STRIPES = 1 << 10;
+
+    private final int blockBytes;
+
+    // All guarded by this. A position counts the bytes that were ever appended, and never wraps.
+    private final @Nullable ByteBuffer[] blocks;
+    private final long[] positions;
+    private final int[] hashes;
+
+    /** The number of puts for the keys that share a stripe. */
+    private final int[] puts = new int[STRIPES];
+
+    private long head;
+
+    /** Rows before this position have been overwritten. Always positive, so that position 0 marks an empty slot. */
+    private long tail;
+
+    /** Creates an empty cache. With 0 bytes it keeps nothing. */
+    public RowCache(long maxBytes) {
+        int slots = Math.toIntExact(Math.max(1, maxBytes / BYTES_PER_SLOT / WAYS) * WAYS);
+        long rowBytes = Math.max(0, maxBytes - (long) slots * (Long.BYTES + Integer.BYTES));
+        this.blockBytes = (int) Math.max(1, Math.min(MAX_BLOCK_BYTES, rowBytes / MIN_BLOCKS));
+        this.blocks = new ByteBuffer[(int) Math.max(1, rowBytes / blockBytes)];
+        this.positions = new long[slots];
+        this.hashes = new int[slots];
+        this.head = (long) blocks.length * blockBytes;
+        this.tail = blockBytes;
+    }
+
+    /** Returns the value of a key, from the source if it is not cached. Null if the source has none, which is not cached. */
+    public byte @Nullable [] get(byte[] key, Function<byte[], byte @Nullable []> source) {
+        int hash = hash(key);
+        int putsBefore;
+        synchronized (this) {
+            int slot = find(key, hash);
+            if (slot >= 0) {
+                return read(slot, key);
+            }
+            putsBefore = puts[hash & (STRIPES - 1)];
+        }
+        byte[] loaded = source.apply(key);
+        if (loaded != null) {
+            synchronized (this) {
+                if (puts[hash & (STRIPES - 1)] == putsBefore) {
+                    store(key, hash, loaded, loaded.length);
+                }
+            }
+        }
+        return loaded;
+    }
+
+    /** Records that the source has a new value for a key: the first {@code length} bytes of the array, which are copied. */
+    public synchronized void put(byte[] key, byte[] value, int length) {
+        int hash = hash(key);
+        puts[hash & (STRIPES - 1)]++;
+        store(key, hash, value, length);
+    }
+
+    /** Records that the source no longer has a key. */
+    public synchronized void remove(byte[] key) {
+        int hash = hash(key);
+        puts[hash & (STRIPES - 1)]++;
+        int slot = find(key, hash);
+        if (slot >= 0) {
+            positions[slot] = 0;
+        }
+    }
+
+    /** Returns the bytes of the index and of the blocks that are allocated. */
+    synchronized long bytes() {
+        return Arrays.stream(blocks).filter(Objects::nonNull).count() * blockBytes
+                + (long) positions.length * (Long.BYTES + Integer.BYTES);
+    }
+
+    private static int hash(byte[] key) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(key, 0, key.length);
+        return (int) checksum.getValue() & Integer.MAX_VALUE;
+    }
+
+    private int firstSlot(int hash) {
+        return hash % (positions.length / WAYS) * WAYS;
+    }
+
+    /** Returns the slot of a key, or -1. A key has at most one slot whose row is not overwritten. */
+    private int find(byte[] key, int hash) {
+        int first = firstSlot(hash);
+        for (int slot = first; slot < first + WAYS; slot++) {
+            if (hashes[slot] == hash && positions[slot] >= tail) {
+                ByteBuffer block = block(positions[slot]);
+                int at = offset(positions[slot]);
+                int start = at + HEADER_BYTES;
+                if (Arrays.equals(block.array(), start, start + block.getInt(at), key, 0, key.length)) {
+                    return slot;
+                }
+            }
+        }
+        return -1;
+    }
+
+    private byte[] read(int slot, byte[] key) {
+        long position = positions[slot];
+        int start = offset(position) + HEADER_BYTES + key.length;
+        byte[] value = Arrays.copyOfRange(block(position).array(), start, start + valueLength(position));
+        if (head - position > (long) blocks.length * blockBytes / 4 * 3) {
+            positions[slot] = append(key, value, value.length);
+        }
+        return value;
+    }
+
+    private void store(byte[] key, int hash, byte[] value, int length) {
+        int slot = find(key, hash);
+        if (slot >= 0 && valueLength(positions[slot]) == length) {
+            // In place, so that a key that changes often does not push out the others.
+            long position = positions[slot];
+            System.arraycopy(value, 0, block(position).array(), offset(position) + HEADER_BYTES + key.length, length);
+        } else if ((long) HEADER_BYTES + key.length + length <= blockBytes) {
+            slot = slot >= 0 ? slot : oldestSlot(hash);
+            hashes[slot] = hash;
+            positions[slot] = append(key, value, length);
+        } else if (slot >= 0) {
+            positions[slot] = 0;
+        }
+    }
+
+    private int oldestSlot(int hash) {
+        int first = firstSlot(hash);
+        int oldest = first;
+        for (int slot = first + 1; slot < first + WAYS; slot++) {
+            if (positions[slot] < positions[oldest]) {
+                oldest = slot;
+            }
+        }
+        return oldest;
+    }
+
+    /** Returns the position of the new row. A row never spans two blocks. */
+    private long append(byte[] key, byte[] value, int length) {
+        int size = HEADER_BYTES + key.length + length;
+        long position = offset(head) + size <= blockBytes ? head : head - offset(head) + blockBytes;
+        head = position + size;
+        tail = (position / blockBytes - blocks.length + 1) * blockBytes;
+        ByteBuffer block = block(position);
+        int at = offset(position);
+        block.putInt(at, key.length).putInt(at + Integer.BYTES, length);
+        System.arraycopy(key, 0, block.array(), at + HEADER_BYTES, key.length);
+        System.arraycopy(value, 0, block.array(), at + HEADER_BYTES + key.length, length);
+        return position;
+    }
+
+    private int valueLength(long position) {
+        return block(position).getInt(offset(position) + Integer.BYTES);
+    }
+
+    private int offset(long position) {
+        return (int) (position % blockBytes);
+    }
+
+    private ByteBuffer block(long position) {
+        int index = (int) (position / blockBytes % blocks.length);
+        ByteBuffer block = blocks[index];
+        if (block == null) {
+            block = ByteBuffer.allocate(blockBytes);
+            blocks[index] = block;
+        }
+        return block;
+    }
+}
