@@ -1,6 +1,7 @@
 package dev.store.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -76,6 +77,19 @@ class LauncherFlagsTest {
         assertThat(flags(Map.of("JAVA_TOOL_OPTIONS", flag), "server"))
                 .contains(SERIAL, "-XX:MaxDirectMemorySize=256m", "-XX:+ExitOnOutOfMemoryError")
                 .doesNotContain("-Xms184m", "-Xmx512m");
+    }
+
+    @Test
+    void theServerUsesOnlyC1UnlessTheEnvironmentAsksForMore() throws Exception {
+        String onlyC1 = "-XX:TieredStopAtLevel=1";
+
+        assertThat(flags(Map.of(), "server"))
+                .contains(onlyC1, "-XX:CompileCommand=CompileThresholdScaling,dev.store.*::*,0.1");
+        assertThat(flags(Map.of("STORE_JIT", "throughput"), "server")).doesNotContain(onlyC1);
+        assertThat(flags(Map.of("JAVA_TOOL_OPTIONS", "-XX:-TieredCompilation"), "server"))
+                .doesNotContain(onlyC1);
+        assertThatThrownBy(() -> flags(Map.of("STORE_JIT", "fast"), "server"))
+                .hasMessageContaining("STORE_JIT is fast (expected: latency or throughput)");
     }
 
     @Test

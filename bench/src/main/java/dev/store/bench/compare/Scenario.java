@@ -17,7 +17,8 @@ public enum Scenario {
             Measurement slow = trial.sequentialPuts(puts, Duration.ofMillis(100));
             trial.record("fresh cluster, 10 puts/s: p50, ms", slow.latency().p50() / 1e3);
 
-            Quiet.pause(trial.interval());
+            // A JVM compiles its periodic jobs during the first half minute.
+            Quiet.pause(trial.warmUp().dividedBy(2));
             ProcessFigures idle = trial.idle();
             trial.record(
                     "idle: CPU of three nodes, % of a core",

@@ -52,7 +52,9 @@ final class NodeProcess {
         // Variables meant for this command must not pass for the node's configuration, nor override its file.
         builder.environment()
                 .keySet()
-                .removeIf(variable -> variable.startsWith("STORE_") && !variable.equals("STORE_SERVER_JVM_OPTS"));
+                .removeIf(variable -> variable.startsWith("STORE_")
+                        && !variable.equals("STORE_SERVER_JVM_OPTS")
+                        && !variable.equals("STORE_JIT"));
         ProcessHandle process = builder.start().toHandle();
         Tracked.remember(node, process);
         return process;
