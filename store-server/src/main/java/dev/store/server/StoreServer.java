@@ -214,11 +214,11 @@ public final class StoreServer implements AutoCloseable {
         return http.port();
     }
 
-    /** Returns the warm-up of this node. The next clean-up of connections closes the one that it makes to this node. */
+    /** Returns the warm-up of this node. */
     WarmUp warmUp() {
         Endpoint listen = settings.client().listen();
         String own = new Endpoint(listen.isWildcard() ? "127.0.0.1" : listen.host(), clientPort()).toString();
-        return new WarmUp(replica, () -> members.channel(own));
+        return new WarmUp(replica, () -> members.dial(own));
     }
 
     /** The replica behind the port. */

@@ -4,7 +4,7 @@ import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.raft.v1.CheckpointLeases;
 import dev.store.raft.v1.Command;
-import io.grpc.Channel;
+import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
 import java.time.Duration;
@@ -38,9 +38,9 @@ final class WarmUp implements Runnable {
             .build();
 
     private final Replica replica;
-    private final Supplier<Channel> ownPort;
+    private final Supplier<ManagedChannel> ownPort;
 
-    WarmUp(Replica replica, Supplier<Channel> ownPort) {
+    WarmUp(Replica replica, Supplier<ManagedChannel> ownPort) {
         this.replica = replica;
         this.ownPort = ownPort;
     }
@@ -49,9 +49,12 @@ final class WarmUp implements Runnable {
     public void run() {
         try {
             if (awaitReady()) {
-                long start = System.nanoTime();
-                int rounds = runRounds();
-                LOG.debug("warm-up done: rounds={} took={}ms", rounds, (System.nanoTime() - start) / 1_000_000);
+                ManagedChannel channel = ownPort.get();
+                try {
+                    LOG.debug("warm-up done: rounds={}", runRounds(channel));
+                } finally {
+                    channel.shutdownNow();
+                }
             }
         } catch (ExecutionException | TimeoutException | RuntimeException e) {
             LOG.debug("warm-up stopped: {}", e.toString());
@@ -71,12 +74,12 @@ final class WarmUp implements Runnable {
         return true;
     }
 
-    private int runRounds() throws ExecutionException, InterruptedException, TimeoutException {
+    private int runRounds(ManagedChannel channel) throws ExecutionException, InterruptedException, TimeoutException {
         long firstRevision = replica.info().revision();
         long revision = firstRevision;
         int rounds = 0;
         for (; rounds < ROUNDS && revision - firstRevision < 10L * ROUNDS; rounds++) {
-            var unused = HealthGrpc.newBlockingStub(ownPort.get())
+            var unused = HealthGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(CALL_TIMEOUT)
                     .check(HealthCheckRequest.getDefaultInstance());
             revision = replica.propose(NO_OP)

@@ -114,6 +114,15 @@ public final class GrpcMembers implements Members, AutoCloseable {
     }
 
     private Peer connect(String clientEndpoint) {
+        ManagedChannel channel = dial(clientEndpoint);
+        return new Peer(
+                channel,
+                new RemoteMember(clientEndpoint, channel, guard, patience, eventLoops.next()),
+                new Redial(channel, System::nanoTime));
+    }
+
+    /** Returns a new channel to a member's client port, which the caller must shut down. */
+    public ManagedChannel dial(String clientEndpoint) {
         Endpoint endpoint = Endpoint.parse(clientEndpoint);
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
                 .eventLoopGroup(eventLoops)
@@ -127,11 +136,7 @@ public final class GrpcMembers implements Members, AutoCloseable {
                 .keepAliveTimeout(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .disableRetry();
         SslContext encryption = tls == null ? null : tls.dialing();
-        ManagedChannel channel = (encryption == null ? builder.usePlaintext() : builder.sslContext(encryption)).build();
-        return new Peer(
-                channel,
-                new RemoteMember(clientEndpoint, channel, guard, patience, eventLoops.next()),
-                new Redial(channel, System::nanoTime));
+        return (encryption == null ? builder.usePlaintext() : builder.sslContext(encryption)).build();
     }
 
     private record Peer(ManagedChannel channel, RemoteMember calls, Redial redial) {}

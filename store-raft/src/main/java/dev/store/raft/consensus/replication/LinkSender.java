@@ -141,7 +141,7 @@ final class LinkSender implements Link.Listener {
             giveUp("the follower lags");
         }
         try {
-            while (active && backlog() > 0 && inFlight() < MAX_IN_FLIGHT) {
+            while (active && backlog() > 0 && hasRoom()) {
                 sendEntry(follower.getNextIndex());
             }
             long commit = usableCommit();
@@ -151,6 +151,12 @@ final class LinkSender implements Link.Listener {
         } catch (RaftLogIOException | RuntimeException e) {
             giveUp(e.toString());
         }
+    }
+
+    /** Keeps a stalled follower from filling the network buffers. The next acknowledgement resumes the sending. */
+    private boolean hasRoom() {
+        long inFlight = inFlight();
+        return inFlight == 0 || (inFlight < MAX_IN_FLIGHT && link != null && link.isWritable());
     }
 
     private void sendEntry(long index) throws RaftLogIOException {

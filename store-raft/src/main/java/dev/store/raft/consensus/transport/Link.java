@@ -8,6 +8,9 @@ public interface Link {
     /** Sends a request. A failure closes the link. */
     void send(AppendEntriesRequestProto request);
 
+    /** Whether nearly everything that was sent has left this process. */
+    boolean isWritable();
+
     void close();
 
     /** Receives the events of one attempt to open a link, in order. */

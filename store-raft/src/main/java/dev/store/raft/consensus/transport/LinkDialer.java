@@ -160,6 +160,11 @@ public final class LinkDialer implements Executor, AutoCloseable {
         }
 
         @Override
+        public boolean isWritable() {
+            return channel.isWritable();
+        }
+
+        @Override
         public void close() {
             channel.close();
         }
