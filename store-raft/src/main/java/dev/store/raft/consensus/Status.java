@@ -121,6 +121,8 @@ final class Status {
     }
 
     StatusResponse response(long watches) {
+        // The applied index and the state hash come from one state, because operators compare the pair between members.
+        KeyspaceFigures figures = holder.with(Keyspace::figures);
         ReplicaInfo info = info();
         StatusResponse.Builder response = StatusResponse.newBuilder()
                 .setHeader(ResponseHeader.newBuilder()
@@ -133,22 +135,22 @@ final class Status {
                 .setRole(info.role())
                 .setLeader(info.leader() == null ? "" : info.leader())
                 .setGroupId(groupId.toString())
-                .setLog(log(info))
+                .setLog(log(info, figures.appliedIndex()))
                 .setWatches(watches)
                 .setUptimeSeconds((System.nanoTime() - startedAt) / 1_000_000_000L)
                 .addAllProblems(problems(info))
                 .addAllProblems(disk.problems());
-        return holder.with(keyspace -> response.setStorage(storage(keyspace))
+        return holder.with(keyspace -> response.setStorage(storage(keyspace, figures))
                 .addAllProblems(clockProblems(keyspace.wallTimeMs(), System.currentTimeMillis()))
                 .setLeases(keyspace.leases().size())
                 .build());
     }
 
-    private LogFigures log(ReplicaInfo info) {
+    private LogFigures log(ReplicaInfo info, long appliedIndex) {
         RaftLog log = raft.division().getRaftLog();
         LogFigures.Builder figures = LogFigures.newBuilder()
                 .setCommittedIndex(info.committedIndex())
-                .setAppliedIndex(info.appliedIndex())
+                .setAppliedIndex(appliedIndex)
                 .setFirstIndex(log.getStartIndex())
                 .setLastIndex(log.getNextIndex() - 1)
                 .setLogBytes(logBytes)
@@ -162,8 +164,7 @@ final class Status {
         return figures.build();
     }
 
-    private StorageFigures storage(Keyspace keyspace) {
-        KeyspaceFigures figures = keyspace.figures();
+    private StorageFigures storage(Keyspace keyspace, KeyspaceFigures figures) {
         return StorageFigures.newBuilder()
                 .setDbSizeBytes(figures.diskBytes())
                 .setLiveBytes(figures.liveBytes())

@@ -122,7 +122,13 @@ public interface Keyspace extends AutoCloseable {
      * @param estimatedKeys estimated number of keys
      * @param physicallyCompactedRevision forgotten versions up to here are removed
      * @param stateHash rolling hash at {@link #applied()}
+     * @param appliedIndex the log index that the hash belongs to
      */
     record KeyspaceFigures(
-            long diskBytes, long liveBytes, long estimatedKeys, long physicallyCompactedRevision, long stateHash) {}
+            long diskBytes,
+            long liveBytes,
+            long estimatedKeys,
+            long physicallyCompactedRevision,
+            long stateHash,
+            long appliedIndex) {}
 }

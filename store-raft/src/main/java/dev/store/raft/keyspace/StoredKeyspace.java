@@ -315,8 +315,14 @@ public final class StoredKeyspace implements Keyspace {
     @Override
     public KeyspaceFigures figures() {
         OrderedStore.Figures figures = store.figures();
+        MetaState state = published;
         return new KeyspaceFigures(
-                figures.diskBytes(), figures.liveBytes(), figures.estimatedRows(), compactor.done(), published.hash());
+                figures.diskBytes(),
+                figures.liveBytes(),
+                figures.estimatedRows(),
+                compactor.done(),
+                state.hash(),
+                state.applied().index());
     }
 
     @Override

@@ -250,7 +250,7 @@ final class MapKeyspace implements Keyspace {
 
     @Override
     public synchronized KeyspaceFigures figures() {
-        return new KeyspaceFigures(1, 1, records.size(), 0, hash);
+        return new KeyspaceFigures(1, 1, records.size(), 0, hash, applied().index());
     }
 
     @Override
