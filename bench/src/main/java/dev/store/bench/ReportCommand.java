@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code bench report}: the fixed set that docs/performance.md shows. */
+/** {@code bench report}: a fixed set of measurements of Store's own API. */
 @Command(
         name = "report",
         mixinStandardHelpOptions = true,

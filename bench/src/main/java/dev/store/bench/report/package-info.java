@@ -1,4 +1,4 @@
-/** The fixed set of measurements that docs/performance.md shows. */
+/** The fixed set of measurements of Store's own API. */
 @NullMarked
 package dev.store.bench.report;
 
