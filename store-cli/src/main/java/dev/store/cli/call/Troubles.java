@@ -39,7 +39,8 @@ final class Troubles {
         }
         if (e.code() == ErrorCode.UNREACHABLE) {
             unreachable++;
-        } else {
+        } else if (telling == null || e.code() != ErrorCode.DEADLINE_EXCEEDED) {
+            // The last attempt may have only milliseconds left. Its timeout must not hide what a member has answered.
             telling = e;
         }
         if (noted < members || (leavesDoubt && effect == Method.Effect.WRITE)) {

@@ -1,0 +1,37 @@
+package dev.store.cli.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import org.junit.jupiter.api.Test;
+
+class TroublesTest {
+    private static ErrorCode reportedAfter(Method.Effect effect, ErrorCode... failures) {
+        Troubles troubles = new Troubles(effect, 3, 2_000);
+        for (ErrorCode failure : failures) {
+            troubles.mayGoOn(new StoreException(failure, failure.name()));
+        }
+        return troubles.summary().code();
+    }
+
+    @Test
+    void aTimeoutDoesNotHideTheAnswerToARead() {
+        assertThat(reportedAfter(Method.Effect.READ, ErrorCode.NO_LEADER, ErrorCode.DEADLINE_EXCEEDED))
+                .isEqualTo(ErrorCode.NO_LEADER);
+        assertThat(reportedAfter(Method.Effect.READ, ErrorCode.DEADLINE_EXCEEDED, ErrorCode.NO_LEADER))
+                .isEqualTo(ErrorCode.NO_LEADER);
+    }
+
+    @Test
+    void aTimeoutIsReportedIfNoMemberHasAnswered() {
+        assertThat(reportedAfter(Method.Effect.READ, ErrorCode.DEADLINE_EXCEEDED, ErrorCode.UNREACHABLE))
+                .isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
+    }
+
+    @Test
+    void aTimeoutLeavesTheOutcomeOfAWriteUnknown() {
+        assertThat(reportedAfter(Method.Effect.WRITE, ErrorCode.NO_LEADER, ErrorCode.DEADLINE_EXCEEDED))
+                .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
+    }
+}
