@@ -113,7 +113,9 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
 
     /** With two voters, what was acknowledged is on both, so the other one has it. */
     private boolean isForgetful() {
-        return division.getRaftLog().getNextIndex() == 0
+        // Ratis closes the log after a disk error, and then rejects the request itself.
+        return division.getInfo().isAlive()
+                && division.getRaftLog().getNextIndex() == 0
                 && division.getRaftConf().getCurrentPeers().size() > 2;
     }
 
