@@ -183,6 +183,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
                         raft,
                         threads.replies(),
                         commitNotifier::settled,
+                        appenders::allLinked,
                         entry -> {
                             restored.begin(entry);
                             levels.stamp(entry);

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,7 @@ public final class Proposer implements AutoCloseable {
     private final Submitter submitter;
     private final Executor replies;
     private final Runnable settled;
+    private final BooleanSupplier followersLearnCommits;
     private final Consumer<LogBatch.Builder> beginning;
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -69,6 +71,7 @@ public final class Proposer implements AutoCloseable {
      * What a proposer is given.
      *
      * @param settled told when nothing follows the last entry for a while; must not block
+     * @param followersLearnCommits whether all followers learn of each commit anyway, so that {@code settled} needs no timer
      * @param beginning adds what must come before all commands
      */
     public record Wiring(
@@ -79,6 +82,7 @@ public final class Proposer implements AutoCloseable {
             Submitter submitter,
             Executor replies,
             Runnable settled,
+            BooleanSupplier followersLearnCommits,
             Consumer<LogBatch.Builder> beginning) {}
 
     /** Puts an entry into the leader's log, in order of the calls; tells the batch how it ended. */
@@ -96,6 +100,7 @@ public final class Proposer implements AutoCloseable {
         this.submitter = wiring.submitter();
         this.replies = wiring.replies();
         this.settled = wiring.settled();
+        this.followersLearnCommits = wiring.followersLearnCommits();
         this.beginning = wiring.beginning();
         this.thread = new Thread(this::run, "proposer-" + member);
         this.thread.setDaemon(true);
@@ -231,7 +236,7 @@ public final class Proposer implements AutoCloseable {
 
     /** Costs nothing under load, since the next command wakes this thread in any case. */
     private long waitForSilence(long now) {
-        if (!idle.hasNews()) {
+        if (!idle.hasNews() || followersLearnCommits.getAsBoolean()) {
             return UNTIL_WOKEN;
         }
         long remaining = idle.remaining(now);

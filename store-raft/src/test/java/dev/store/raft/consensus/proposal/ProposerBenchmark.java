@@ -59,6 +59,7 @@ public class ProposerBenchmark {
                                 batch.batch().getCommandsCount(), CommandResult.getDefaultInstance())),
                         Runnable::run,
                         () -> {},
+                        () -> false,
                         entry -> {}));
         started.start();
         proposer = started;

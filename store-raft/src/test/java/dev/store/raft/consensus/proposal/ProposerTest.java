@@ -57,6 +57,7 @@ class ProposerTest {
                         submitter,
                         Runnable::run,
                         settled::release,
+                        () -> false,
                         entry -> {}));
         started.start();
         return started;
