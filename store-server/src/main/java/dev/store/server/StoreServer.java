@@ -111,8 +111,9 @@ public final class StoreServer implements AutoCloseable {
         for (Face face : faces) {
             face.open(core, new Ports(grpc, routes));
         }
-        grpc.addInternal(new MemberService(replica.localCalls(), core.figures()::complete));
-        forwarding = new ForwardingService(replica.localCalls()::propose, threads.eventLoops());
+        MemberService memberService = new MemberService(replica.localCalls(), core.figures()::complete);
+        grpc.addInternal(memberService);
+        forwarding = new ForwardingService(memberService::serve, threads.eventLoops());
         grpc.addInternal(forwarding);
         health = new HealthMonitor(replica, grpc.services());
         behind = new HttpBehind(routes.add(new Probes(replica, health)));

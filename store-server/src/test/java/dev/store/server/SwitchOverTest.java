@@ -11,7 +11,7 @@ import dev.store.server.member.ClusterGuard;
 import dev.store.server.peer.v1.ForwardingGrpc;
 import dev.store.server.peer.v1.MemberGrpc;
 import dev.store.server.peer.v1.OutcomeBatch;
-import dev.store.server.peer.v1.ProposalBatch;
+import dev.store.server.peer.v1.RequestBatch;
 import dev.store.server.peer.v1.VouchRequest;
 import dev.store.server.peer.v1.VoucherGrpc;
 import dev.store.server.testing.TestCluster;
@@ -73,14 +73,14 @@ class SwitchOverTest {
 
     /** A stream that was opened while access control is off would outlive the switch. */
     private static String whyAForgedStreamIsRefused(Node node) {
-        ClientCall<ProposalBatch, OutcomeBatch> call = node.channel()
+        ClientCall<RequestBatch, OutcomeBatch> call = node.channel()
                 .newCall(
                         ForwardingGrpc.getForwardMethod(),
                         CallOptions.DEFAULT
                                 .withDeadlineAfter(PATIENCE)
                                 .withCallCredentials(new ClusterGuard(clusterId(node), "n2")));
         return String.valueOf(
-                catchThrowable(() -> ClientCalls.blockingUnaryCall(call, ProposalBatch.getDefaultInstance())));
+                catchThrowable(() -> ClientCalls.blockingUnaryCall(call, RequestBatch.getDefaultInstance())));
     }
 
     /** Who calls as a member, with all that a client can know, would have the rights of anybody. */

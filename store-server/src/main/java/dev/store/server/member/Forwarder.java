@@ -1,13 +1,13 @@
 package dev.store.server.member;
 
-import dev.store.raft.v1.Command;
-import dev.store.raft.v1.CommandResult;
+import dev.store.server.peer.v1.Outcome;
+import dev.store.server.peer.v1.Request;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a {@link ForwardingStream} to one member, from the first command on. */
+/** Keeps a {@link ForwardingStream} to one member, from the first request on. */
 final class Forwarder {
     /** A member of an older version refuses every stream, so attempts are this far apart. */
     private static final long REOPEN_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -23,12 +23,12 @@ final class Forwarder {
         this.opener = opener;
     }
 
-    /** Forwards a command; returns null, and sends nothing, if no stream accepts it now. */
+    /** Sends a request; returns null, and sends nothing, if no stream accepts it now. */
     @Nullable
-    CompletableFuture<CommandResult> tryPropose(Command command) {
+    CompletableFuture<Outcome> trySend(Request.Builder request) {
         synchronized (this) {
             if (stream != null && !stream.isClosed()) {
-                return stream.tryPropose(command);
+                return stream.trySend(request);
             }
             long now = System.nanoTime();
             if (closed || now - openedAt < REOPEN_NANOS) {

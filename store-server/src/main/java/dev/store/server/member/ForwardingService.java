@@ -2,14 +2,12 @@ package dev.store.server.member;
 
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
-import dev.store.raft.v1.Command;
-import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.Failure;
 import dev.store.server.peer.v1.ForwardingGrpc;
 import dev.store.server.peer.v1.Outcome;
 import dev.store.server.peer.v1.OutcomeBatch;
-import dev.store.server.peer.v1.Proposal;
-import dev.store.server.peer.v1.ProposalBatch;
+import dev.store.server.peer.v1.Request;
+import dev.store.server.peer.v1.RequestBatch;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
@@ -21,23 +19,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-/** The leader's side of {@link ForwardingStream}: proposes the commands that followers forward, and returns their outcomes. */
+/** The server side of {@link ForwardingStream}: passes each request to a handler, and returns the outcomes in batches. */
 public final class ForwardingService extends ForwardingGrpc.ForwardingImplBase {
     private static final OutcomeBatch DRAINING =
             OutcomeBatch.newBuilder().setDraining(true).build();
 
-    private final Function<Command, CompletableFuture<CommandResult>> proposer;
+    private final Function<Request, CompletableFuture<Outcome.Builder>> handler;
     private final EventLoopGroup loops;
     private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
     private volatile boolean draining;
 
-    public ForwardingService(Function<Command, CompletableFuture<CommandResult>> proposer, EventLoopGroup loops) {
-        this.proposer = proposer;
+    public ForwardingService(Function<Request, CompletableFuture<Outcome.Builder>> handler, EventLoopGroup loops) {
+        this.handler = handler;
         this.loops = loops;
     }
 
     @Override
-    public StreamObserver<ProposalBatch> forward(StreamObserver<OutcomeBatch> call) {
+    public StreamObserver<RequestBatch> forward(StreamObserver<OutcomeBatch> call) {
         Session session = new Session(call);
         // With a handler, a response to a canceled call is dropped instead of throwing.
         ((ServerCallStreamObserver<?>) call).setOnCancelHandler(() -> sessions.remove(session));
@@ -46,7 +44,7 @@ public final class ForwardingService extends ForwardingGrpc.ForwardingImplBase {
         return session;
     }
 
-    /** Asks all followers to close their streams, which would otherwise delay the shutdown of the port. */
+    /** Asks all members to close their streams, which would otherwise delay the shutdown of the port. */
     public void drain() {
         draining = true;
         sessions.forEach(session -> session.send(DRAINING));
@@ -62,12 +60,12 @@ public final class ForwardingService extends ForwardingGrpc.ForwardingImplBase {
     }
 
     /** One stream. Only its event loop writes to the call. */
-    private final class Session implements StreamObserver<ProposalBatch> {
+    private final class Session implements StreamObserver<RequestBatch> {
         private final StreamObserver<OutcomeBatch> call;
         private final EventLoop loop = loops.next();
         private final Batcher<Outcome> outcomes = new Batcher<>(loop, this::write);
 
-        /** The proposals whose outcome is not written yet, plus one until the client half-closes. */
+        /** The requests whose outcome is not written yet, plus one until the client half-closes. */
         private final AtomicInteger unfinished = new AtomicInteger(1);
 
         private boolean closed;
@@ -77,21 +75,21 @@ public final class ForwardingService extends ForwardingGrpc.ForwardingImplBase {
         }
 
         @Override
-        public void onNext(ProposalBatch batch) {
-            unfinished.addAndGet(batch.getProposalsCount());
-            batch.getProposalsList().forEach(this::propose);
+        public void onNext(RequestBatch batch) {
+            unfinished.addAndGet(batch.getRequestsCount());
+            batch.getRequestsList().forEach(this::serve);
         }
 
-        private void propose(Proposal proposal) {
-            CompletableFuture<CommandResult> applied;
+        private void serve(Request request) {
+            CompletableFuture<Outcome.Builder> served;
             try {
-                applied = proposer.apply(proposal.getCommand());
+                served = handler.apply(request);
             } catch (RuntimeException e) {
-                applied = CompletableFuture.failedFuture(e);
+                served = CompletableFuture.failedFuture(e);
             }
-            Outcome.Builder outcome = Outcome.newBuilder().setId(proposal.getId());
-            var unused = applied.whenComplete((result, failure) -> outcomes.add(
-                    (failure == null ? outcome.setResult(result) : outcome.setError(toFailure(failure))).build()));
+            var unused = served.exceptionally(failure -> Outcome.newBuilder().setError(toFailure(failure)))
+                    .thenAccept(outcome ->
+                            outcomes.add(outcome.setId(request.getId()).build()));
         }
 
         @Override

@@ -3,14 +3,12 @@ package dev.store.server.member;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
-import dev.store.raft.v1.Command;
-import dev.store.raft.v1.CommandResult;
 import dev.store.server.edge.Replies;
 import dev.store.server.peer.v1.ForwardingGrpc;
 import dev.store.server.peer.v1.Outcome;
 import dev.store.server.peer.v1.OutcomeBatch;
-import dev.store.server.peer.v1.Proposal;
-import dev.store.server.peer.v1.ProposalBatch;
+import dev.store.server.peer.v1.Request;
+import dev.store.server.peer.v1.RequestBatch;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
@@ -24,24 +22,25 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream on which a follower forwards commands to the leader. A call for each command costs both members more CPU than the client's
- * own call does.
+ * One stream of requests to another member: the commands that a follower forwards, or the requests behind linearizable reads. A gRPC call
+ * for each of them costs both members more CPU than the client's own call does.
  *
- * <p>The stream accepts commands only after the leader has greeted it. Until then, and after it has closed, the caller uses the unary
+ * <p>The stream accepts requests only after the other member has greeted it. Until then, and after it has closed, the caller uses the unary
  * method, which can tell an unreachable member from an unknown outcome. An accepted command that gets no outcome may have been applied.
  */
 final class ForwardingStream implements StreamObserver<OutcomeBatch> {
     /** Larger commands would delay the others, and gain little. */
     static final int MAX_COMMAND_BYTES = 16 * 1024;
 
-    /** Bounds the memory that an unresponsive leader can make this stream hold. */
+    /** Bounds the memory that an unresponsive member can make this stream hold. */
     static final int MAX_IN_FLIGHT = 1_024;
 
     private final String endpoint;
     private final EventLoop loop;
     private final Duration timeout;
-    private final Batcher<Proposal> proposals;
-    private final StreamObserver<ProposalBatch> requests;
+    private final ErrorCode ifLost;
+    private final Batcher<Request> requests;
+    private final StreamObserver<RequestBatch> call;
 
     // Guarded by this. The map is in the order of the deadlines.
     private final Map<Long, InFlight> inFlight = new LinkedHashMap<>();
@@ -55,26 +54,29 @@ final class ForwardingStream implements StreamObserver<OutcomeBatch> {
         CLOSED
     }
 
-    private record InFlight(CompletableFuture<CommandResult> result, long deadlineNanos) {}
+    private record InFlight(CompletableFuture<Outcome> result, long deadlineNanos) {}
 
-    ForwardingStream(String endpoint, ForwardingGrpc.ForwardingStub stub, EventLoop loop, Duration timeout) {
+    /** @param ifLost the error of an accepted request that gets no outcome */
+    ForwardingStream(
+            String endpoint, ForwardingGrpc.ForwardingStub stub, EventLoop loop, Duration timeout, ErrorCode ifLost) {
+        this.ifLost = ifLost;
         this.endpoint = endpoint;
         this.loop = loop;
         this.timeout = timeout;
-        this.proposals = new Batcher<>(loop, this::write);
-        this.requests = stub.forward(this);
+        this.requests = new Batcher<>(loop, this::write);
+        this.call = stub.forward(this);
     }
 
-    /** Forwards a command; returns null, and sends nothing, if the stream does not accept it. */
-    synchronized @Nullable CompletableFuture<CommandResult> tryPropose(Command command) {
+    /** Sends a request; returns null, and sends nothing, if the stream does not accept it. */
+    synchronized @Nullable CompletableFuture<Outcome> trySend(Request.Builder request) {
         if (state != State.OPEN
                 || inFlight.size() >= MAX_IN_FLIGHT
-                || command.getSerializedSize() > MAX_COMMAND_BYTES) {
+                || request.getCommand().getSerializedSize() > MAX_COMMAND_BYTES) {
             return null;
         }
-        CompletableFuture<CommandResult> result = new CompletableFuture<>();
+        CompletableFuture<Outcome> result = new CompletableFuture<>();
         inFlight.put(++lastId, new InFlight(result, System.nanoTime() + timeout.toNanos()));
-        proposals.add(Proposal.newBuilder().setId(lastId).setCommand(command).build());
+        requests.add(request.setId(lastId).build());
         if (!timerSet) {
             setTimer(timeout.toNanos());
         }
@@ -85,19 +87,19 @@ final class ForwardingStream implements StreamObserver<OutcomeBatch> {
         return state == State.CLOSED;
     }
 
-    /** Accepts no more commands. Those in flight still get their outcomes. */
+    /** Accepts no more requests. Those in flight still get their outcomes. */
     synchronized void close() {
         if (state != State.CLOSED) {
             state = State.CLOSED;
             loop.execute(() -> {
-                proposals.flush();
-                requests.onCompleted();
+                requests.flush();
+                call.onCompleted();
             });
         }
     }
 
-    private void write(List<Proposal> batch) {
-        requests.onNext(ProposalBatch.newBuilder().addAllProposals(batch).build());
+    private void write(List<Request> batch) {
+        call.onNext(RequestBatch.newBuilder().addAllRequests(batch).build());
     }
 
     @Override
@@ -120,10 +122,10 @@ final class ForwardingStream implements StreamObserver<OutcomeBatch> {
         if (waiting == null) {
             return;
         }
-        if (outcome.hasResult()) {
-            waiting.result.complete(outcome.getResult());
-        } else {
+        if (outcome.hasError()) {
             waiting.result.completeExceptionally(Replies.toException(outcome.getError()));
+        } else {
+            waiting.result.complete(outcome);
         }
     }
 
@@ -152,7 +154,7 @@ final class ForwardingStream implements StreamObserver<OutcomeBatch> {
         var unused = loop.schedule(this::expire, nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Fails the commands that have timed out, and closes the stream then, because its connection may be dead. */
+    /** Fails the requests that have timed out, and closes the stream then, because its connection may be dead. */
     private void expire() {
         List<InFlight> late = new ArrayList<>();
         synchronized (this) {
@@ -173,7 +175,7 @@ final class ForwardingStream implements StreamObserver<OutcomeBatch> {
     }
 
     private void fail(List<InFlight> lost, String reason) {
-        StoreException error = new StoreException(ErrorCode.OUTCOME_UNKNOWN, "member at " + endpoint + ": " + reason);
+        StoreException error = new StoreException(ifLost, "member at " + endpoint + ": " + reason);
         lost.forEach(waiting -> waiting.result.completeExceptionally(error));
     }
 }

@@ -1,5 +1,7 @@
 package dev.store.server.member;
 
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.StatusRequest;
 import dev.store.api.v1.StatusResponse;
 import dev.store.raft.MemberCalls;
@@ -16,8 +18,10 @@ import dev.store.server.peer.v1.FollowingRequest;
 import dev.store.server.peer.v1.FollowingResponse;
 import dev.store.server.peer.v1.KeepAliveRequest;
 import dev.store.server.peer.v1.MemberGrpc;
+import dev.store.server.peer.v1.Outcome;
 import dev.store.server.peer.v1.ReadIndexRequest;
 import dev.store.server.peer.v1.ReadIndexResponse;
+import dev.store.server.peer.v1.Request;
 import dev.store.server.peer.v1.StandingRequest;
 import dev.store.server.peer.v1.StandingResponse;
 import dev.store.server.peer.v1.StateHashesRequest;
@@ -25,6 +29,7 @@ import dev.store.server.peer.v1.TimeToLiveRequest;
 import dev.store.server.peer.v1.TransferLeadershipRequest;
 import dev.store.server.peer.v1.TransferLeadershipResponse;
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /** Serves this member's side of the calls between members. */
@@ -49,18 +54,38 @@ public final class MemberService extends MemberGrpc.MemberImplBase {
 
     @Override
     public void readIndex(ReadIndexRequest request, StreamObserver<ReadIndexResponse> call) {
-        Standing asker = new Standing(request.getMember(), request.getTerm());
-        Replies.answer(call, () -> calls.readIndex(asker)
+        Replies.answer(call, () -> readIndex(request));
+    }
+
+    private CompletableFuture<ReadIndexResponse> readIndex(ReadIndexRequest request) {
+        return calls.readIndex(new Standing(request.getMember(), request.getTerm()))
                 .thenApply(
-                        index -> ReadIndexResponse.newBuilder().setIndex(index).build()));
+                        index -> ReadIndexResponse.newBuilder().setIndex(index).build());
     }
 
     @Override
     public void standing(StandingRequest request, StreamObserver<StandingResponse> call) {
-        Replies.answer(call, () -> calls.standing().thenApply(standing -> StandingResponse.newBuilder()
+        Replies.answer(call, this::standing);
+    }
+
+    private CompletableFuture<StandingResponse> standing() {
+        return calls.standing().thenApply(standing -> StandingResponse.newBuilder()
                 .setMember(standing.member())
                 .setTerm(standing.term())
-                .build()));
+                .build());
+    }
+
+    /** Serves a request from a {@link ForwardingService} as its unary method would. */
+    public CompletableFuture<Outcome.Builder> serve(Request request) {
+        Outcome.Builder outcome = Outcome.newBuilder();
+        return switch (request.getKindCase()) {
+            case COMMAND -> calls.propose(request.getCommand()).thenApply(outcome::setResult);
+            case READ_INDEX -> readIndex(request.getReadIndex()).thenApply(outcome::setReadIndex);
+            case STANDING -> standing().thenApply(outcome::setStanding);
+            case KIND_NOT_SET ->
+                CompletableFuture.failedFuture(new StoreException(
+                        ErrorCode.UNIMPLEMENTED, "this member does not know the kind of the request"));
+        };
     }
 
     @Override

@@ -23,9 +23,12 @@ import dev.store.server.peer.v1.FollowingRequest;
 import dev.store.server.peer.v1.ForwardingGrpc;
 import dev.store.server.peer.v1.KeepAliveRequest;
 import dev.store.server.peer.v1.MemberGrpc;
+import dev.store.server.peer.v1.Outcome;
 import dev.store.server.peer.v1.ReadIndexRequest;
 import dev.store.server.peer.v1.ReadIndexResponse;
+import dev.store.server.peer.v1.Request;
 import dev.store.server.peer.v1.StandingRequest;
+import dev.store.server.peer.v1.StandingResponse;
 import dev.store.server.peer.v1.StateHashesRequest;
 import dev.store.server.peer.v1.TimeToLiveRequest;
 import dev.store.server.peer.v1.TransferLeadershipRequest;
@@ -53,7 +56,10 @@ final class RemoteMember implements MemberCalls {
     private final String endpoint;
     private final MemberGrpc.MemberFutureStub stub;
     private final PeerSettings patience;
-    private final Forwarder forwarder;
+    private final Forwarder writes;
+
+    /** Reads have their own stream, with their own timeout, so that they do not queue behind commands. */
+    private final Forwarder reads;
 
     RemoteMember(String endpoint, ManagedChannel channel, ClusterGuard guard, PeerSettings patience, EventLoop loop) {
         this.endpoint = endpoint;
@@ -64,19 +70,24 @@ final class RemoteMember implements MemberCalls {
         ForwardingGrpc.ForwardingStub streams = ForwardingGrpc.newStub(channel)
                 .withInterceptors(new OwnContext())
                 .withCallCredentials(guard);
-        this.forwarder = new Forwarder(() -> new ForwardingStream(endpoint, streams, loop, patience.proposeTimeout()));
+        this.writes = new Forwarder(() ->
+                new ForwardingStream(endpoint, streams, loop, patience.proposeTimeout(), ErrorCode.OUTCOME_UNKNOWN));
+        this.reads = new Forwarder(
+                () -> new ForwardingStream(endpoint, streams, loop, patience.readTimeout(), ErrorCode.UNREACHABLE));
     }
 
-    /** Closes the long-lived calls to this member. Commands in flight still get their results. */
+    /** Closes the long-lived calls to this member. Requests in flight still get their results. */
     void close() {
-        forwarder.close();
+        writes.close();
+        reads.close();
     }
 
     @Override
     public CompletableFuture<CommandResult> propose(Command command) {
-        CompletableFuture<CommandResult> streamed = forwarder.tryPropose(command);
+        CompletableFuture<Outcome> streamed =
+                writes.trySend(Request.newBuilder().setCommand(command));
         return streamed != null
-                ? streamed
+                ? streamed.thenApply(Outcome::getResult)
                 : changing(within(patience.proposeTimeout()).propose(command), Function.identity());
     }
 
@@ -86,14 +97,23 @@ final class RemoteMember implements MemberCalls {
                 .setMember(asker.member())
                 .setTerm(asker.term())
                 .build();
-        return reading(within(patience.readTimeout()).readIndex(request), ReadIndexResponse::getIndex);
+        CompletableFuture<Outcome> streamed = reads.trySend(Request.newBuilder().setReadIndex(request));
+        return streamed != null
+                ? streamed.thenApply(outcome -> outcome.getReadIndex().getIndex())
+                : reading(within(patience.readTimeout()).readIndex(request), ReadIndexResponse::getIndex);
     }
 
     @Override
     public CompletableFuture<Standing> standing() {
-        return reading(
-                within(patience.readTimeout()).standing(StandingRequest.getDefaultInstance()),
-                answer -> new Standing(answer.getMember(), answer.getTerm()));
+        StandingRequest request = StandingRequest.getDefaultInstance();
+        CompletableFuture<Outcome> streamed = reads.trySend(Request.newBuilder().setStanding(request));
+        return streamed != null
+                ? streamed.thenApply(outcome -> toStanding(outcome.getStanding()))
+                : reading(within(patience.readTimeout()).standing(request), RemoteMember::toStanding);
+    }
+
+    private static Standing toStanding(StandingResponse response) {
+        return new Standing(response.getMember(), response.getTerm());
     }
 
     @Override

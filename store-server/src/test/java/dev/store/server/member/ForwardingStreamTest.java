@@ -8,6 +8,8 @@ import dev.store.api.error.StoreException;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.server.peer.v1.ForwardingGrpc;
+import dev.store.server.peer.v1.Outcome;
+import dev.store.server.peer.v1.Request;
 import dev.store.server.testing.EventLoops;
 import dev.store.server.testing.TestCluster;
 import io.grpc.BindableService;
@@ -27,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -53,7 +56,7 @@ class ForwardingStreamTest {
     void eachCommandGetsItsOwnOutcomeInAnyOrder() throws IOException {
         ForwardingStream stream = open(service, LONG);
         List<CompletableFuture<CommandResult>> results = forward(stream, ForwardingStream.MAX_IN_FLIGHT);
-        assertThat(stream.tryPropose(SMALL)).as("above the limit").isNull();
+        assertThat(tryPropose(stream, SMALL)).as("above the limit").isNull();
 
         // Together these results are larger than the largest gRPC message.
         for (int i = results.size() - 1; i > 0; i--) {
@@ -79,7 +82,7 @@ class ForwardingStreamTest {
                 .setNamespace("x".repeat(ForwardingStream.MAX_COMMAND_BYTES))
                 .build();
 
-        assertThat(stream.tryPropose(large)).isNull();
+        assertThat(tryPropose(stream, large)).isNull();
     }
 
     @Test
@@ -90,7 +93,7 @@ class ForwardingStreamTest {
         server().shutdownNow();
 
         assertThat(failure(result).code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
-        assertThat(stream.tryPropose(SMALL)).isNull();
+        assertThat(tryPropose(stream, SMALL)).isNull();
     }
 
     @Test
@@ -123,16 +126,21 @@ class ForwardingStreamTest {
         ForwardingStream stream = open(new ForwardingGrpc.ForwardingImplBase() {}, LONG);
 
         TestCluster.await("the refusal", () -> {
-            assertThat(stream.tryPropose(SMALL)).isNull();
+            assertThat(tryPropose(stream, SMALL)).isNull();
             return stream.isClosed();
         });
     }
 
-    private CompletableFuture<CommandResult> propose(Command command) {
-        assertThat(command).isEqualTo(SMALL);
+    private CompletableFuture<Outcome.Builder> propose(Request request) {
+        assertThat(request.getCommand()).isEqualTo(SMALL);
         CompletableFuture<CommandResult> result = new CompletableFuture<>();
         proposed.add(result);
-        return result;
+        return result.thenApply(Outcome.newBuilder()::setResult);
+    }
+
+    private static @Nullable CompletableFuture<CommandResult> tryPropose(ForwardingStream stream, Command command) {
+        CompletableFuture<Outcome> outcome = stream.trySend(Request.newBuilder().setCommand(command));
+        return outcome == null ? null : outcome.thenApply(Outcome::getResult);
     }
 
     private ForwardingStream open(BindableService served, Duration timeout) throws IOException {
@@ -145,7 +153,7 @@ class ForwardingStreamTest {
                 .build();
         cleanUp.addAll(List.of(channel::shutdownNow, server()::shutdownNow));
         return new ForwardingStream(
-                "leader", ForwardingGrpc.newStub(channel), loops.group().next(), timeout);
+                "leader", ForwardingGrpc.newStub(channel), loops.group().next(), timeout, ErrorCode.OUTCOME_UNKNOWN);
     }
 
     /** Forwards commands once the stream is open, and returns when the server has proposed them. */
@@ -153,7 +161,7 @@ class ForwardingStreamTest {
         List<CompletableFuture<CommandResult>> results = new ArrayList<>();
         while (results.size() < count) {
             TestCluster.await("an open stream", () -> {
-                CompletableFuture<CommandResult> result = stream.tryPropose(SMALL);
+                CompletableFuture<CommandResult> result = tryPropose(stream, SMALL);
                 return result != null && results.add(result);
             });
         }
