@@ -39,6 +39,9 @@ public interface Replica extends AutoCloseable {
     /** The present term: what changes in the headers of answers beside the revision. Cheaper still than {@link #info()}. */
     long term();
 
+    /** Whether this member is the leader at the moment. As cheap as {@link #term()}. */
+    boolean isLeader();
+
     /**
      * The cluster that this member's state belongs to, as far as it was restored; fails with {@code NOT_READY} while a
      * restored one has not begun.

@@ -4,6 +4,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.OperationId;
+import dev.store.api.v1.ResponseHeader;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Grpc;
@@ -76,6 +77,12 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
     /** What the caller gets for the message that came back. */
     abstract T answer(R response);
 
+    /** The header of a response, if the {@link WriteRouter} is to learn from this call. */
+    @Nullable
+    ResponseHeader header(R response) {
+        return null;
+    }
+
     /** Starts the first attempt. */
     final Call<Q, R, T> start() {
         if (retry == Retry.EXACTLY_ONCE) {
@@ -144,9 +151,7 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
             end();
             return;
         }
-        Endpoint endpoint = pinned != null
-                ? pinned
-                : next != null ? next : scope.connection.endpoints().pick(null);
+        Endpoint endpoint = pinned != null ? pinned : next != null ? next : first();
         ManagedChannel channel = endpoint.channel();
         ClientCall<Q, R> call = channel.newCall(
                 method, CallOptions.DEFAULT.withDeadlineAfter(attemptNanos(remaining), TimeUnit.NANOSECONDS));
@@ -166,6 +171,13 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
         if (isCancelled()) {
             call.cancel("canceled by the caller", null);
         }
+    }
+
+    /** Only a write that can be retried safely may move the client to another member. */
+    private Endpoint first() {
+        return retry == Retry.EXACTLY_ONCE
+                ? scope.connection.pickForWrite()
+                : scope.connection.endpoints().pick(null);
     }
 
     private Metadata headers() {
@@ -406,6 +418,10 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
 
         private void answered(R message) {
             endpoint.succeeded();
+            ResponseHeader header = retry == Retry.EXACTLY_ONCE ? header(message) : null;
+            if (header != null) {
+                scope.connection.writeRouter().acknowledged(endpoint, header);
+            }
             end();
             T value;
             try {

@@ -127,8 +127,13 @@ public final class Calls {
             }
 
             @Override
+            ResponseHeader header(R response) {
+                return header.apply(response);
+            }
+
+            @Override
             R answer(R response) {
-                scope.session.saw(header.apply(response).getRevision());
+                scope.session.saw(header(response).getRevision());
                 return response;
             }
         }.start();

@@ -14,6 +14,7 @@ final class Connection {
     private static final long LEAST_PATIENCE_NANOS = 10_000_000L;
 
     private final Endpoints endpoints;
+    private final WriteRouter writeRouter;
     private final boolean failFast;
     private final @Nullable Executor callbacks;
     private final @Nullable TraceContext trace;
@@ -46,12 +47,22 @@ final class Connection {
         this.caller = caller;
         this.trace = trace;
         this.endpoints = endpoints;
+        this.writeRouter = new WriteRouter(endpoints);
         this.failFast = failFast;
         this.callbacks = callbacks;
     }
 
     Endpoints endpoints() {
         return endpoints;
+    }
+
+    WriteRouter writeRouter() {
+        return writeRouter;
+    }
+
+    /** A client that watches keys stays where its watch streams are, so that its new watches start after its own writes. */
+    Endpoint pickForWrite() {
+        return watches == null ? writeRouter.pick() : endpoints.pick(null);
     }
 
     /** Whether a call fails as soon as no member can be reached, rather than trying until its deadline. */

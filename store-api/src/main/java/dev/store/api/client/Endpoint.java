@@ -48,6 +48,11 @@ final class Endpoint {
         return open;
     }
 
+    /** Starts to connect in the background if necessary; returns whether the connection is established already. */
+    boolean connect() {
+        return channel().getState(true) == ConnectivityState.READY;
+    }
+
     /** Whether it failed a moment ago, so that another is to be preferred. */
     boolean avoided(long nowNanos) {
         return failures > 0 && avoidUntilNanos - nowNanos > 0;

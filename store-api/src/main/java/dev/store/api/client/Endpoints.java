@@ -42,6 +42,15 @@ final class Endpoints {
         return all.size();
     }
 
+    List<Endpoint> all() {
+        return all;
+    }
+
+    /** Whether the application wants the members to be tried in the order of its list. */
+    boolean isOrdered() {
+        return !byChance;
+    }
+
     List<String> addresses() {
         List<String> addresses = new ArrayList<>();
         for (Endpoint endpoint : all) {
@@ -52,6 +61,14 @@ final class Endpoints {
 
     private void stay(long now) {
         stayUntilNanos = now + ThreadLocalRandom.current().nextLong(SHORTEST_STAY_NANOS, LONGEST_STAY_NANOS);
+    }
+
+    /** Makes an endpoint the one that the client stays with. */
+    void prefer(Endpoint endpoint) {
+        int index = all.indexOf(endpoint);
+        if (index >= 0) {
+            preferred = index;
+        }
     }
 
     /** The one to ask next, other than {@code failed} if there is another. */

@@ -12,6 +12,7 @@ import dev.store.api.v1.PutRequest;
 import dev.store.api.v1.PutResponse;
 import dev.store.api.v1.RangeRequest;
 import dev.store.api.v1.RangeResponse;
+import dev.store.api.v1.ResponseHeader;
 import dev.store.api.v1.TxnRequest;
 import dev.store.api.v1.TxnResponse;
 import java.time.Duration;
@@ -113,6 +114,11 @@ public final class KvClient {
             }
 
             @Override
+            ResponseHeader header(PutResponse response) {
+                return response.getHeader();
+            }
+
+            @Override
             PutAnswer answer(PutResponse response) {
                 return PutAnswer.of(Header.of(response.getHeader()), response.getResult());
             }
@@ -141,6 +147,11 @@ public final class KvClient {
                 return operation == null
                         ? request.build()
                         : request.setOperation(operation).build();
+            }
+
+            @Override
+            ResponseHeader header(DeleteResponse response) {
+                return response.getHeader();
             }
 
             @Override
@@ -202,6 +213,11 @@ public final class KvClient {
                 return operation == null
                         ? request.build()
                         : request.setOperation(operation).build();
+            }
+
+            @Override
+            ResponseHeader header(TxnResponse response) {
+                return response.getHeader();
             }
 
             @Override

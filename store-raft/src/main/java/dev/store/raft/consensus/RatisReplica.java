@@ -76,6 +76,11 @@ public final class RatisReplica implements Replica {
     }
 
     @Override
+    public boolean isLeader() {
+        return core.raft().division().getInfo().isLeader();
+    }
+
+    @Override
     public long term() {
         return core.raft().division().getInfo().getCurrentTerm();
     }

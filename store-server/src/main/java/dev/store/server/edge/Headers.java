@@ -39,6 +39,7 @@ public final class Headers {
                 .setClusterId(clusterId)
                 .setMemberId(memberId)
                 .setRaftTerm(term)
+                .setFromLeader(replica.isLeader())
                 .setRevision(revision)
                 .build();
     }

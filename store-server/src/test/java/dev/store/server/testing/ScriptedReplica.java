@@ -96,6 +96,11 @@ public final class ScriptedReplica implements Replica {
     }
 
     @Override
+    public boolean isLeader() {
+        return false;
+    }
+
+    @Override
     public long term() {
         return 3;
     }
