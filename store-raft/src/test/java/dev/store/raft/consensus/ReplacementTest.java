@@ -37,6 +37,9 @@ class ReplacementTest {
             cluster.stop(lost);
             Folders.delete(folder.resolve(lost));
             cluster.putSurely(leader, "k", "w");
+            // Ratis counts a node as caught up once it has the last configuration entry, which each new leader appends.
+            cluster.transferLeadership(leader, third);
+            cluster.transferLeadership(third, leader);
             // The new node receives the snapshot, but not the entries after it.
             cluster.partition().starve(lost);
             cluster.start(cluster.address(lost), List.of());
@@ -72,7 +75,10 @@ class ReplacementTest {
     void stalledAddCanBeCanceledAndTheRestartedNodeStaysALearner() {
         try (Cluster cluster = Cluster.start(folder, 1, Cluster::tiny)) {
             cluster.putUntilPurged(cluster.leader(), 5);
-            cluster.put("n1", "k", "v");
+            // Puts a configuration entry behind the snapshot, as in the test above.
+            cluster.stop("n1");
+            cluster.restart("n1");
+            cluster.putSurely("n1", "k", "v");
             cluster.partition().starve("n2");
             cluster.start(cluster.address("n2"), List.of());
             RatisReplica leader = cluster.replica("n1");

@@ -53,7 +53,7 @@ final class Reconfiguration {
     private final Runnable appendNothing;
     private final Duration responseTimeout;
     private final AtomicReference<@Nullable Staging> staging = new AtomicReference<>();
-    private volatile long noReplacementBeforeNanos = System.nanoTime();
+    private long noReplacementBeforeNanos = System.nanoTime();
 
     Reconfiguration(
             RaftPort raft, Appenders appenders, VoterProbe probe, Duration electionMax, Runnable appendNothing) {
@@ -69,13 +69,17 @@ final class Reconfiguration {
         return set(now, next, whyNot, 1);
     }
 
-    /** Whether a replacement may start now. */
-    boolean mayReplace() {
-        return staging.get() == null && System.nanoTime() - noReplacementBeforeNanos >= 0;
-    }
-
-    /** Swaps a member for its successor in a single change, once the successor has caught up. */
-    CompletableFuture<Void> replace(RaftPeer member, RaftPeer successor) {
+    /**
+     * Swaps a member for its successor in a single change, once the successor has caught up.
+     *
+     * <p>Synchronized with {@link #makeWay}, which therefore either prevents a replacement or finds it and cancels it.
+     *
+     * @return null if no replacement may start now
+     */
+    synchronized @Nullable CompletableFuture<Void> tryReplace(RaftPeer member, RaftPeer successor) {
+        if (staging.get() != null || System.nanoTime() - noReplacementBeforeNanos < 0) {
+            return null;
+        }
         Configuration now = Configuration.of(raft.division().getRaftConf());
         return once(now, now.without(member).with(successor), "the new node did not respond or did not catch up", true);
     }
@@ -91,7 +95,7 @@ final class Reconfiguration {
     }
 
     /** Cancels a matching change, and keeps replacements from starting for a moment. */
-    void makeWay(Predicate<Staging> matches, String reason) {
+    synchronized void makeWay(Predicate<Staging> matches, String reason) {
         noReplacementBeforeNanos = System.nanoTime() + REPLACEMENT_DELAY.toNanos();
         var unused = cancelIf(matches, reason);
     }

@@ -55,8 +55,8 @@ final class ReplacedMembers {
                 staging -> staging.isReplacement()
                         && !successors.containsValue(staging.joiner().getId()),
                 "a change of the node at its address");
-        if (!replaceable.isEmpty() && attempt.isDone() && reconfiguration.mayReplace()) {
-            replace(replaceable.get(Math.floorMod(attempts++, replaceable.size())));
+        if (!replaceable.isEmpty() && attempt.isDone()) {
+            replace(replaceable.get(Math.floorMod(attempts, replaceable.size())));
         }
     }
 
@@ -96,7 +96,12 @@ final class ReplacedMembers {
                 RaftPeer.newBuilder(raft.endpoints().toldOf(member).of(member, member.getPriority()))
                         .setId(successors.get(member.getId()))
                         .build());
-        attempt = reconfiguration.replace(member, successor).whenComplete((done, failure) -> {
+        CompletableFuture<Void> started = reconfiguration.tryReplace(member, successor);
+        if (started == null) {
+            return;
+        }
+        attempts++;
+        attempt = started.whenComplete((done, failure) -> {
             if (failure == null) {
                 LOG.info("member {} was replaced: id={}", name, successor.getId());
             } else {
