@@ -28,6 +28,8 @@ import io.grpc.ServerInterceptor;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,8 +145,21 @@ final class FakeMember implements AutoCloseable {
         }
     }
 
+    /** Returns when the port is free. The JDK closes a listening socket only at its selector's next turn, after gRPC has terminated. */
     void stop() throws InterruptedException {
-        server.shutdownNow().awaitTermination(10, TimeUnit.SECONDS);
+        close();
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+        while (!isPortFree() && System.nanoTime() - deadline < 0) {
+            Thread.onSpinWait();
+        }
+    }
+
+    private boolean isPortFree() {
+        try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return probe.isBound();
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     void startAgain() throws IOException {
@@ -153,7 +168,7 @@ final class FakeMember implements AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
-        stop();
+        server.shutdownNow().awaitTermination(10, TimeUnit.SECONDS);
     }
 
     private Server start(int port, BindableService... others) throws IOException {
