@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,15 +25,32 @@ class IdleClusterTest {
             "raft.election-timeout-min", "40s", "raft.election-timeout-max", "50s", "peer.propose-timeout", "60s");
 
     private static final int ROUNDS = 20;
+    private static final int START_ATTEMPTS = 4;
 
     @TempDir
     Path folder;
 
+    private TestCluster started;
+
+    /** If the votes of the first election are split, the next one is 40 s away. A new cluster has a leader sooner. */
+    @BeforeEach
+    void start() throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                started = TestCluster.start(folder.resolve("attempt-" + attempt), 3, RARE_HEARTBEATS);
+                return;
+            } catch (AssertionError noLeader) {
+                if (attempt == START_ATTEMPTS) {
+                    throw noLeader;
+                }
+            }
+        }
+    }
+
     @Test
     @Timeout(120) // Each wait for a heartbeat would take 10 s on average.
-    void noReadAndNoHandOverOfALockWaitsForAHeartbeat() throws IOException {
-        try (TestCluster cluster = TestCluster.start(folder, 3, RARE_HEARTBEATS)) {
-            cluster.awaitReady();
+    void noReadAndNoHandOverOfALockWaitsForAHeartbeat() {
+        try (TestCluster cluster = started) {
             List<StoreClient> members = new ArrayList<>();
             for (Node node : cluster.nodes()) {
                 members.add(StoreClient.builder()
