@@ -55,25 +55,25 @@ final class RemoteMember implements MemberCalls {
 
     private final String endpoint;
     private final MemberGrpc.MemberFutureStub stub;
-    private final PeerSettings patience;
+    private final PeerSettings timeouts;
     private final Forwarder writes;
 
     /** Reads have their own stream, with their own timeout, so that they do not queue behind commands. */
     private final Forwarder reads;
 
-    RemoteMember(String endpoint, ManagedChannel channel, ClusterGuard guard, PeerSettings patience, EventLoop loop) {
+    RemoteMember(String endpoint, ManagedChannel channel, ClusterGuard guard, PeerSettings timeouts, EventLoop loop) {
         this.endpoint = endpoint;
         this.stub = MemberGrpc.newFutureStub(channel)
                 .withInterceptors(new OwnContext())
                 .withCallCredentials(guard);
-        this.patience = patience;
+        this.timeouts = timeouts;
         ForwardingGrpc.ForwardingStub streams = ForwardingGrpc.newStub(channel)
                 .withInterceptors(new OwnContext())
                 .withCallCredentials(guard);
         this.writes = new Forwarder(() ->
-                new ForwardingStream(endpoint, streams, loop, patience.proposeTimeout(), ErrorCode.OUTCOME_UNKNOWN));
+                new ForwardingStream(endpoint, streams, loop, timeouts.proposeTimeout(), ErrorCode.OUTCOME_UNKNOWN));
         this.reads = new Forwarder(
-                () -> new ForwardingStream(endpoint, streams, loop, patience.readTimeout(), ErrorCode.UNREACHABLE));
+                () -> new ForwardingStream(endpoint, streams, loop, timeouts.readTimeout(), ErrorCode.UNREACHABLE));
     }
 
     /** Closes the long-lived calls to this member. Requests in flight still get their results. */
@@ -88,7 +88,7 @@ final class RemoteMember implements MemberCalls {
                 writes.trySend(Request.newBuilder().setCommand(command));
         return streamed != null
                 ? streamed.thenApply(Outcome::getResult)
-                : changing(within(patience.proposeTimeout()).propose(command), Function.identity());
+                : changing(within(timeouts.proposeTimeout()).propose(command), Function.identity());
     }
 
     @Override
@@ -100,7 +100,7 @@ final class RemoteMember implements MemberCalls {
         CompletableFuture<Outcome> streamed = reads.trySend(Request.newBuilder().setReadIndex(request));
         return streamed != null
                 ? streamed.thenApply(outcome -> outcome.getReadIndex().getIndex())
-                : reading(within(patience.readTimeout()).readIndex(request), ReadIndexResponse::getIndex);
+                : reading(within(timeouts.readTimeout()).readIndex(request), ReadIndexResponse::getIndex);
     }
 
     @Override
@@ -109,7 +109,7 @@ final class RemoteMember implements MemberCalls {
         CompletableFuture<Outcome> streamed = reads.trySend(Request.newBuilder().setStanding(request));
         return streamed != null
                 ? streamed.thenApply(outcome -> toStanding(outcome.getStanding()))
-                : reading(within(patience.readTimeout()).standing(request), RemoteMember::toStanding);
+                : reading(within(timeouts.readTimeout()).standing(request), RemoteMember::toStanding);
     }
 
     private static Standing toStanding(StandingResponse response) {
@@ -119,7 +119,7 @@ final class RemoteMember implements MemberCalls {
     @Override
     public CompletableFuture<Following> following() {
         return reading(
-                within(patience.readTimeout()).following(FollowingRequest.getDefaultInstance()),
+                within(timeouts.readTimeout()).following(FollowingRequest.getDefaultInstance()),
                 answer -> new Following(
                         answer.getMember(),
                         answer.getTerm(),
@@ -136,7 +136,7 @@ final class RemoteMember implements MemberCalls {
                 .setNamespace(namespace)
                 .addAllLeaseIds(leaseIds)
                 .build();
-        return changing(within(patience.readTimeout()).keepAlive(request), Function.identity());
+        return changing(within(timeouts.readTimeout()).keepAlive(request), Function.identity());
     }
 
     @Override
@@ -145,7 +145,7 @@ final class RemoteMember implements MemberCalls {
                 .setNamespace(namespace)
                 .setLeaseId(leaseId)
                 .build();
-        return reading(within(patience.readTimeout()).timeToLive(request), Function.identity());
+        return reading(within(timeouts.readTimeout()).timeToLive(request), Function.identity());
     }
 
     @Override
@@ -166,13 +166,13 @@ final class RemoteMember implements MemberCalls {
     @Override
     public CompletableFuture<StatusResponse> status() {
         return reading(
-                within(patience.statusTimeout()).status(StatusRequest.getDefaultInstance()), Function.identity());
+                within(timeouts.statusTimeout()).status(StatusRequest.getDefaultInstance()), Function.identity());
     }
 
     @Override
     public CompletableFuture<StateHashes> stateHashes() {
         return reading(
-                within(patience.statusTimeout()).stateHashes(StateHashesRequest.getDefaultInstance()),
+                within(timeouts.statusTimeout()).stateHashes(StateHashesRequest.getDefaultInstance()),
                 Function.identity());
     }
 
