@@ -20,6 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The JVM flags that {@code bin/store} chooses, shown by a {@code java} that prints its arguments. */
 class LauncherFlagsTest {
     private static final String SERIAL = "-XX:+UseSerialGC";
+    private static final String EARLY_COMPILATION = "-XX:CompileCommand=CompileThresholdScaling,dev.store.*::*,0.033";
+    private static final String NO_CALL_PROFILE = "-XX:-C1ProfileCalls";
 
     @TempDir
     Path home;
@@ -80,16 +82,25 @@ class LauncherFlagsTest {
     }
 
     @Test
-    void theServerUsesOnlyC1UnlessTheEnvironmentAsksForMore() throws Exception {
-        String onlyC1 = "-XX:TieredStopAtLevel=1";
-
+    void theServerCompilesEarlyUnlessTheEnvironmentChoosesOtherwise() throws Exception {
         assertThat(flags(Map.of(), "server"))
-                .contains(onlyC1, "-XX:CompileCommand=CompileThresholdScaling,dev.store.*::*,0.1");
-        assertThat(flags(Map.of("STORE_JIT", "throughput"), "server")).doesNotContain(onlyC1);
+                .contains(EARLY_COMPILATION, NO_CALL_PROFILE)
+                .noneMatch(flag -> flag.contains("TieredStopAtLevel"));
+        assertThat(flags(Map.of("STORE_JIT", "throughput"), "server"))
+                .doesNotContain(EARLY_COMPILATION, NO_CALL_PROFILE);
         assertThat(flags(Map.of("JAVA_TOOL_OPTIONS", "-XX:-TieredCompilation"), "server"))
-                .doesNotContain(onlyC1);
+                .doesNotContain(EARLY_COMPILATION, NO_CALL_PROFILE);
         assertThatThrownBy(() -> flags(Map.of("STORE_JIT", "fast"), "server"))
                 .hasMessageContaining("STORE_JIT is fast (expected: latency or throughput)");
+    }
+
+    @Test
+    void aNewerJavaThanTheTestedOnesGetsNoDiagnosticFlags() throws Exception {
+        Files.writeString(home.resolve("release"), "JAVA_VERSION=\"26\"\n");
+
+        assertThat(flags(Map.of(), "server"))
+                .contains(EARLY_COMPILATION)
+                .doesNotContain("-XX:+UnlockDiagnosticVMOptions");
     }
 
     @Test

@@ -158,15 +158,10 @@ public record Distribution(Path home) {
 
     /** Memory of a node that is small enough that three fit on a laptop. */
     private static final List<String> SMALL = List.of(
-            "-Xms32m",
-            "-Xmx256m",
-            "-XX:MaxDirectMemorySize=128m",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+ExitOnOutOfMemoryError");
+            "-Xms32m", "-Xmx256m", "-XX:MaxDirectMemorySize=128m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError");
 
-    /** Where {@code bin/store} says what memory a server gets, and when it compiles. */
-    private static final Pattern FLAGS = Pattern.compile("^ *(?:memory|compiler)=\\((.+)\\)$", Pattern.MULTILINE);
+    /** Where {@code bin/store} says what memory a server gets. */
+    private static final Pattern FLAGS = Pattern.compile("^ *memory=\\((.+)\\)$", Pattern.MULTILINE);
 
     /**
      * Command line of the server's main class; arguments follow.
@@ -176,6 +171,8 @@ public record Distribution(Path home) {
     List<String> serverCommand(List<Path> patches, boolean productMemory) {
         List<String> command = new ArrayList<>(List.of(java()));
         command.addAll(productMemory ? productMemory() : SMALL);
+        // The nodes of a test live too briefly to gain from C2.
+        command.add("-XX:TieredStopAtLevel=1");
         command.addAll(newerFlags());
         if (patches.isEmpty()) {
             // Other classes first are another class path, for which the archive does not hold.
