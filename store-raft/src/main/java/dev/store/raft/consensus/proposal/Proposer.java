@@ -61,6 +61,7 @@ public final class Proposer implements AutoCloseable {
      */
     private int wakeAt = 1;
 
+    private boolean timerRests;
     private long queuedBytes;
     private boolean closed;
     private long lastWallTimeMs;
@@ -236,7 +237,8 @@ public final class Proposer implements AutoCloseable {
 
     /** Costs nothing under load, since the next command wakes this thread in any case. */
     private long waitForSilence(long now) {
-        if (!idle.hasNews() || followersLearnCommits.getAsBoolean()) {
+        timerRests = !idle.hasNews() || followersLearnCommits.getAsBoolean();
+        if (timerRests) {
             return UNTIL_WOKEN;
         }
         long remaining = idle.remaining(now);
@@ -302,10 +304,11 @@ public final class Proposer implements AutoCloseable {
             long took = batch.ageNanos();
             pacing.ended(batch.commands(), queue.size(), now, took);
             idle.ended(now, took);
-            if (queue.isEmpty()) {
-                wakeAt = 1;
-            } else {
+            // A link may have closed since the thread went to sleep without its timer.
+            if (!queue.isEmpty() || (timerRests && !followersLearnCommits.getAsBoolean())) {
                 wake();
+            } else {
+                wakeAt = 1;
             }
         } finally {
             lock.unlock();

@@ -37,6 +37,9 @@ class ProposerTest {
         public void lost() {}
     });
     private final Semaphore settled = new Semaphore(0);
+    /** While this is incomplete, the followers have replication links. They close once the proposer has asked for them. */
+    private volatile CompletableFuture<Boolean> closingLinks = CompletableFuture.completedFuture(false);
+
     private final Proposer proposer = started(submitted::add);
 
     private Proposer started(Proposer.Submitter submitter) {
@@ -57,7 +60,7 @@ class ProposerTest {
                         submitter,
                         Runnable::run,
                         settled::release,
-                        () -> false,
+                        () -> closingLinks.complete(true),
                         entry -> {}));
         started.start();
         return started;
@@ -102,6 +105,18 @@ class ProposerTest {
             assertThat(settled.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
         }
         assertThat(settled.availablePermits()).isZero();
+    }
+
+    @Test
+    void aFollowerWhoseLinkClosesDuringAnEntryIsToldOfTheCommit() throws Exception {
+        closingLinks = new CompletableFuture<>();
+        var unused = proposer.propose(put);
+        PendingBatch entry = nextEntry();
+        closingLinks.get(30, TimeUnit.SECONDS);
+
+        end(entry);
+
+        assertThat(settled.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
