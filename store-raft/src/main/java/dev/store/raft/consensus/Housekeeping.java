@@ -1,5 +1,6 @@
 package dev.store.raft.consensus;
 
+import dev.store.raft.AlignedTimer;
 import dev.store.raft.SnapshotFile;
 import dev.store.raft.consensus.log.CommitIndexNote;
 import dev.store.raft.consensus.log.LogEnd;
@@ -9,9 +10,9 @@ import dev.store.raft.consensus.snapshot.SnapshotSchedule;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
 import dev.store.raft.consensus.snapshot.SnapshotWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +39,7 @@ final class Housekeeping {
         Supervisor supervisor = new Supervisor(core);
         SnapshotSchedule snapshots = new SnapshotSchedule(
                 core.options().storage(), core.snapshots(), core.raft()::takeSnapshot, new Progress(core));
-        every(200, supervisor::look);
+        every(250, supervisor::look);
         DivergenceCheck divergence = new DivergenceCheck(core);
         every(500, snapshots::look);
         CommitIndexNote mark = new CommitIndexNote(
@@ -74,7 +75,7 @@ final class Housekeeping {
     }
 
     private void every(long millis, Runnable task) {
-        var unused = background.scheduleWithFixedDelay(() -> quietly(task), millis, millis, TimeUnit.MILLISECONDS);
+        AlignedTimer.repeat(background, Duration.ofMillis(millis), () -> quietly(task));
     }
 
     private void quietly(Runnable task) {

@@ -57,22 +57,24 @@ final class LevelSurvey {
 
     /** Looks now and then, until the newest rules hold. */
     void start(ScheduledExecutorService background) {
-        var unused = background.scheduleWithFixedDelay(
-                () -> {
-                    try {
-                        look();
-                    } catch (RuntimeException e) {
-                        LOG.debug("members are not asked for their rules", e);
-                    }
-                },
-                0,
-                LOOK_MS,
-                TimeUnit.MILLISECONDS);
+        background.execute(() -> repeat(background));
     }
 
-    /** Asks all members if that is still to be found out. */
+    private void repeat(ScheduledExecutorService background) {
+        try {
+            if (holder.with(Keyspace::featureLevel) >= FeatureLevel.NEWEST) {
+                return;
+            }
+            look();
+        } catch (RuntimeException e) {
+            LOG.debug("members are not asked for their rules", e);
+        }
+        var unused = background.schedule(() -> repeat(background), LOOK_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** On the leader, asks all members for their feature level. */
     private void look() {
-        if (!leadership.leading() || holder.with(Keyspace::featureLevel) >= FeatureLevel.NEWEST) {
+        if (!leadership.leading()) {
             return;
         }
         long now = System.nanoTime();

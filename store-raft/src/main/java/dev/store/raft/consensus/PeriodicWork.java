@@ -6,6 +6,7 @@ import dev.store.raft.consensus.proposal.Proposer;
 import dev.store.raft.consensus.replication.CaughtUpMembers;
 import dev.store.raft.lease.LeaseKeeper;
 import dev.store.raft.v1.Command;
+import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -18,8 +19,8 @@ final class PeriodicWork {
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicWork.class);
     private static final long EVERY_MS = 50;
 
-    /** A follower that keeps up has no leases and no proposals to time out. */
-    private static final long FOLLOWER_EVERY_MS = 250;
+    /** The period of a member that keeps up and has no lease to attend to. A new lease needs no attention for at least 500 ms. */
+    private static final Duration IDLE_PERIOD = Duration.ofMillis(250);
 
     private final Parts parts;
     /** Only the thread that watches the leader uses it. */
@@ -65,8 +66,8 @@ final class PeriodicWork {
                 parts.caughtUpMembers().look();
             }
             parts.proposer().expire();
-            if (parts.status().look() && !parts.leadership().leading()) {
-                return FOLLOWER_EVERY_MS;
+            if (parts.status().look() && !parts.leases().isDueWithin(IDLE_PERIOD)) {
+                return IDLE_PERIOD.toMillis();
             }
         } catch (RuntimeException | Error e) {
             // After an error too: the timer would drop the job, and no lease would end any more.

@@ -217,6 +217,11 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
     }
 
     @Override
+    public synchronized boolean isDueWithin(Duration time) {
+        return leading && !turns.isEmpty() && turns.first().turnNanos - now() <= time.toNanos();
+    }
+
+    @Override
     public synchronized void failed(Command command) {
         List<LeaseDeadline> named = command.hasExpireLeases()
                 ? command.getExpireLeases().getLeasesList()

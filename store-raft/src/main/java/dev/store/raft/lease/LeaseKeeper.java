@@ -1,6 +1,7 @@
 package dev.store.raft.lease;
 
 import dev.store.raft.v1.Command;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 
@@ -59,8 +60,11 @@ public interface LeaseKeeper extends LeaseObserver {
     /** Remaining time of a lease in ms, at least 0; -1 if there is no such lease or this member does not lead. */
     long remainingMs(long leaseId);
 
-    /** Commands that are due now. Called at least every 100 ms on a leader; each command is returned once per need. */
+    /** Returns the commands that are due now, each once per need. A leader calls this every 50 ms while a lease is nearly due. */
     List<Command> due();
+
+    /** Whether {@link #due} may have a command within this time, for the leases that exist now. False on a follower. */
+    boolean isDueWithin(Duration time);
 
     /**
      * A proposal of {@link #due} ended without being applied, or with an unknown outcome: what it was for is due again.

@@ -3,6 +3,7 @@ package dev.store.raft.consensus;
 import dev.store.raft.lease.LeaseKeeper;
 import dev.store.raft.lease.LeaseState;
 import dev.store.raft.v1.Command;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -23,6 +24,11 @@ final class TestLeases implements LeaseKeeper {
     @Override
     public void follow() {
         calls.add("follow");
+    }
+
+    @Override
+    public boolean isDueWithin(Duration time) {
+        return !due.isEmpty();
     }
 
     @Override

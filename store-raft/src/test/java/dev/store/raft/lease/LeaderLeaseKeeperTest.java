@@ -9,6 +9,7 @@ import dev.store.raft.lease.LeaseKeeper.Renewal;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.GrantLease;
 import dev.store.raft.v1.RenewLeases;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,20 @@ class LeaderLeaseKeeperTest {
         assertThat(applyDue()).hasSize(1);
         assertThat(table.has(1)).isFalse();
         assertThat(keeper.remainingMs(1)).isEqualTo(-1);
+    }
+
+    @Test
+    void theLeaderNeedsItsShortTimerOnlyWhileALeaseIsNearlyDue() {
+        Duration soon = Duration.ofMillis(250);
+        lead();
+        assertThat(keeper.isDueWithin(soon)).isFalse();
+        grant(1, 1_000);
+        pass(749);
+        assertThat(keeper.isDueWithin(soon)).isFalse();
+        pass(1);
+        assertThat(keeper.isDueWithin(soon)).isTrue();
+        keeper.follow();
+        assertThat(keeper.isDueWithin(soon)).isFalse();
     }
 
     @Test

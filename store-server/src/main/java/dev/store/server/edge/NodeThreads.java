@@ -1,5 +1,6 @@
 package dev.store.server.edge;
 
+import dev.store.raft.AlignedTimer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -68,8 +69,8 @@ public final class NodeThreads implements AutoCloseable {
                 LOG.error("periodic job failed: job={}", name, e);
             }
         };
-        // Ends with the timer; its failures are logged above.
-        var unused = timer.scheduleWithFixedDelay(guarded, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
+        timer.execute(guarded);
+        AlignedTimer.repeat(timer, interval, guarded);
     }
 
     /** Ends all jobs. */
