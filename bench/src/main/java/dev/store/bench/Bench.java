@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             RunCommand.class,
             SummaryCommand.class,
+            PairedCommand.class,
             CompareCommand.class,
             ReportCommand.class,
             MicroCommand.class,

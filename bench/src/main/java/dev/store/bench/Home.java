@@ -9,6 +9,15 @@ final class Home {
 
     private Home() {}
 
+    /** Returns the absolute path of a checkout that has a built server. */
+    static Path requireBuilt(Path checkout) {
+        if (!Files.isDirectory(checkout.resolve(SERVER))) {
+            throw new IllegalArgumentException(
+                    "no " + SERVER + " in " + checkout + " (expected: a built checkout; run mvn package there)");
+        }
+        return checkout.toAbsolutePath();
+    }
+
     /** The property {@code store.home}, or the closest folder upwards that holds a built server. */
     static Path find() {
         Path start = Path.of(System.getProperty("store.home", "")).toAbsolutePath();

@@ -24,6 +24,7 @@ public enum Scenario {
                     "idle: CPU of three nodes, % of a core",
                     idle.cpuMicros() / 10.0 / trial.interval().toMillis());
             trial.record("idle: memory per node, MiB", idle.residentBytes() / MEBIBYTE);
+            trial.record("idle: memory per node without mapped files, MiB", trial.anonymousBytes() / MEBIBYTE);
         }
     },
     /** One client that sends each put as soon as the previous one has completed. */
@@ -48,6 +49,7 @@ public enum Scenario {
             Measurement crowd = trial.load("put@1000/99", trial.interval());
             recordPuts(trial, "1,000 clients", crowd);
             trial.record("1,000 clients: memory per node, MiB", crowd.server().residentBytes() / MEBIBYTE);
+            trial.record("1,000 clients: memory per node without mapped files, MiB", trial.anonymousBytes() / MEBIBYTE);
 
             Measurement gets = trial.load("get@64/9", trial.warmUp().dividedBy(3));
             trial.record("64 clients: linearizable gets/s", gets.perSecond());

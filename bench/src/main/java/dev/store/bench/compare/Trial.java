@@ -88,6 +88,10 @@ final class Trial implements AutoCloseable {
         return used;
     }
 
+    long anonymousBytes() {
+        return ProcessFigures.anonymousBytes(servers.pids());
+    }
+
     void record(String row, double value) {
         progress.printf("bench: %s: %s: %s%n", peer.label(), row, Spread.shorten(value));
         results.put(row, value);

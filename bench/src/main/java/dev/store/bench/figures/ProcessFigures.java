@@ -31,6 +31,20 @@ public record ProcessFigures(long cpuMicros, long residentBytes, long peakReside
         return of(List.of(ProcessHandle.current().pid()));
     }
 
+    /** Returns the largest anonymous resident memory of these processes: the part that is not mapped from files. */
+    public static long anonymousBytes(List<Long> pids) {
+        long largest = 0;
+        for (long pid : pids) {
+            Path status = Path.of("/proc", Long.toString(pid), "status");
+            try {
+                largest = Math.max(largest, ProcFile.number(Files.readAllLines(status), "RssAnon") * 1024);
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot read " + status, e);
+            }
+        }
+        return largest;
+    }
+
     /** How far the counters rose since an earlier moment; memory is as it is now. */
     public ProcessFigures since(ProcessFigures earlier) {
         return new ProcessFigures(cpuMicros - earlier.cpuMicros, residentBytes, peakResidentBytes);

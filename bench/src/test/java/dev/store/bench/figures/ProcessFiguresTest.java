@@ -28,5 +28,7 @@ class ProcessFiguresTest {
 
         assertThat(self.cpuMicros()).isPositive();
         assertThat(self.residentBytes()).isBetween(1L << 20, self.peakResidentBytes());
+        assertThat(ProcessFigures.anonymousBytes(List.of(ProcessHandle.current().pid())))
+                .isBetween(1L << 20, ProcessFigures.ofSelf().peakResidentBytes());
     }
 }
