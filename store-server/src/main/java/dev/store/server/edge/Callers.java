@@ -12,7 +12,6 @@ import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServerCall;
 import io.grpc.ServerTransportFilter;
 import io.grpc.inprocess.InProcessSocketAddress;
@@ -45,8 +44,7 @@ record Callers(
     private static final Attributes.Key<String> ADDRESS = Attributes.Key.create("store-address");
 
     static Callers of(MethodDescriptor<? extends Message, ?> method, String via) {
-        Message prototype = (Message) ((PrototypeMarshaller<?>) method.getRequestMarshaller()).getMessagePrototype();
-        Descriptor request = prototype.getDescriptorForType();
+        Descriptor request = MessageTypes.request(method);
         return new Callers(via, request.findFieldByName("namespace"), request.findFieldByName("operation"));
     }
 

@@ -13,7 +13,6 @@ import dev.store.raft.access.Demand;
 import dev.store.raft.access.NameSpan;
 import dev.store.raft.access.Rights;
 import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -87,8 +86,7 @@ final class ResponseCheck {
 
     /** The check for a method as gRPC generated it. */
     static ResponseCheck of(MethodDescriptor<?, ?> method) {
-        Object prototype = ((PrototypeMarshaller<?>) method.getResponseMarshaller()).getMessagePrototype();
-        return new ResponseCheck(((Message) Objects.requireNonNull(prototype)).getDescriptorForType());
+        return new ResponseCheck(MessageTypes.response(method));
     }
 
     private Node node(Descriptor message, Map<Descriptor, Node> built) {
