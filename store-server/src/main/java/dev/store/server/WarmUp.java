@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  * when the node is ready, and stops early at the first failure, or as soon as clients keep the node busy themselves.
  */
 final class WarmUp implements Runnable {
-    /** The launcher has the request path compiled after about 20 calls. */
-    static final int ROUNDS = 40;
+    /** The launcher has the request path compiled after at most 64 calls. */
+    static final int ROUNDS = 70;
 
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(5);
