@@ -4,6 +4,7 @@ import dev.store.api.v1.MaintenanceGrpc;
 import dev.store.api.v1.StatusRequest;
 import dev.store.api.v1.StatusResponse;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -36,6 +37,20 @@ public final class LocalCluster extends Cluster {
      */
     public static LocalCluster start(Path home, int size, String jvmOptions) {
         return started(new LocalCluster(home, size, jvmOptions));
+    }
+
+    /** Creates the class archive of a checkout. Otherwise one node would do so, and the others would run without it. */
+    public static void prepare(Path home) {
+        ProcessBuilder launcher =
+                new ProcessBuilder(home.resolve(LAUNCHER).toString(), "server", "prepare").inheritIO();
+        try {
+            int exit = launcher.start().onExit().join().exitValue();
+            if (exit != 0) {
+                throw new ClusterException("`store server prepare` in " + home + " exited with " + exit);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot run the launcher of " + home, e);
+        }
     }
 
     @Override

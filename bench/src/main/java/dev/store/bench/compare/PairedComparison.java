@@ -1,5 +1,6 @@
 package dev.store.bench.compare;
 
+import dev.store.bench.cluster.LocalCluster;
 import dev.store.bench.figures.Grid;
 import dev.store.bench.figures.Measurement;
 import dev.store.bench.work.Job;
@@ -54,6 +55,7 @@ public final class PairedComparison {
     }
 
     private Trial start(Path home) {
+        LocalCluster.prepare(home);
         Summary.Options options =
                 new Summary.Options(home, List.of(Peer.STORE_ETCD), List.of(), 1, warmUp, TURN, false);
         return new Trial(options, Peer.STORE_ETCD, progress);
