@@ -172,14 +172,9 @@ class AddMemberTest {
                     .hasMessageContaining("log entries (expected: at most 1000 behind)");
 
             cluster.partition().heal();
-            Cluster.await("n2 to catch up", () -> {
-                try {
-                    change(cluster, "n1", promote);
-                    return true;
-                } catch (StoreException e) {
-                    return false;
-                }
-            });
+            long committed = cluster.log("n1").getCommittedIndex();
+            Cluster.await("n2 to catch up", () -> cluster.log("n2").getAppliedIndex() >= committed);
+            change(cluster, "n1", promote);
             assertThat(cluster.read("n2", "k")).isEqualTo("w");
         }
     }
