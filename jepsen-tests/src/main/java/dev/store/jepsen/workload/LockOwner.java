@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A program that locks, works and unlocks, with a client of its own. Now and then it gives a wait up, works on although its lock
- * is lost, or ends without giving it back.
+ * is lost, loses its lease while it waits, or ends without giving the lock back.
  */
 final class LockOwner implements AutoCloseable {
     static final Duration TTL = Duration.ofSeconds(2);
@@ -56,6 +56,10 @@ final class LockOwner implements AutoCloseable {
 
     /** Asks once, and works if it gets the lock. */
     void turn(LockSpec spec, String name, boolean alone) {
+        if (mine.nextInt(30) == 0) {
+            loseLeaseWhileWaiting(spec, name);
+            return;
+        }
         Map<String, Object> key = Map.of("key", name);
         Optional<HeldLock> granted = calls.call(
                 "lock",
@@ -73,8 +77,7 @@ final class LockOwner implements AutoCloseable {
         if (dies) {
             // Its lease is not renewed any more; what the program does from now on comes too late, or is fenced off.
             lost(held);
-            store.close();
-            store = fronts.client().build();
+            replaceClient();
         }
         if (alone) {
             work(held, dies);
@@ -91,11 +94,43 @@ final class LockOwner implements AutoCloseable {
         }
     }
 
+    /**
+     * Requests the lock and revokes the lease while the request waits. The server must then fail the request. A grant that came
+     * just before the revocation is correct, and is recorded as lost.
+     */
+    private void loseLeaseWhileWaiting(LockSpec spec, String name) {
+        // The checker takes the client's last revision as that of the grant, so this client must make no other call
+        // meanwhile.
+        replaceClient();
+        Fickle.answer(store.locks().lock(LockSpec.shared("fickle/kept").ttl(TTL)))
+                .ifPresent(kept -> mark(name, kept.leaseId()));
+        if (marked != 0) {
+            try (StoreClient revoker = fronts.client().build()) {
+                calls.call("lock", null, Map.of("key", name), () -> lockAndRevoke(spec, revoker), this::granted)
+                        .ifPresent(this::lost);
+            }
+        }
+        // The outcome of the revocation may be unknown, so the lease must not be used again.
+        replaceClient();
+    }
+
+    private CompletableFuture<HeldLock> lockAndRevoke(LockSpec spec, StoreClient revoker) {
+        CompletableFuture<HeldLock> request = store.locks().lock(spec.ttl(TTL).atMost(WAIT));
+        var unused = revoker.leases().revoke(marked);
+        return request;
+    }
+
+    private void replaceClient() {
+        store.close();
+        store = fronts.client().build();
+        marked = 0;
+    }
+
     private Caller.Answer granted(HeldLock held) {
         // Nobody else calls through this client, so this is the revision at which it was granted.
         Map<String, Object> facts = new HashMap<>(Map.of("token", held.token(), "revision", store.lastRevision()));
         if (held.leaseId() == marked) {
-            facts.put("mark", markOf(marked));
+            facts.put("mark", markOf(held.name(), marked));
         }
         return Caller.Answer.of(held.token(), facts);
     }
@@ -104,8 +139,9 @@ final class LockOwner implements AutoCloseable {
         new StoreCalls(recorder).note("lost-lock", held.token(), Map.of("key", held.name()));
     }
 
-    private static String markOf(long lease) {
-        return "lock-mark/" + lease;
+    /** The key has the workload's prefix, because the timeline contains no other keys. */
+    private static String markOf(String name, long lease) {
+        return name.substring(0, name.indexOf('/')) + "/mark/" + lease;
     }
 
     private void mark(String name, long lease) {
@@ -114,7 +150,8 @@ final class LockOwner implements AutoCloseable {
                             "mark",
                             lease,
                             Map.of("key", name),
-                            () -> store.kv().put(Op.put(markOf(lease), "owned").lease(lease)),
+                            () -> store.kv()
+                                    .put(Op.put(markOf(name, lease), "owned").lease(lease)),
                             answer -> Caller.Answer.at(null, answer.revision()))
                     .isPresent();
             marked = done ? lease : 0;
