@@ -1,0 +1,22 @@
+package dev.store.jepsen.differential;
+
+/** The seed and length of random request sequences. {@code integrations/differential} runs the long form. */
+public final class Effort {
+    private static final long DEFAULT_SEED = 20_261_227L;
+
+    private Effort() {}
+
+    public static long seed() {
+        return Long.getLong("store.seed", DEFAULT_SEED);
+    }
+
+    /** Whether this is the long form, which also runs scenarios that wait for timeouts of many seconds. */
+    public static boolean isLong() {
+        return Boolean.getBoolean("differential.long");
+    }
+
+    /** Chooses a count for the form that is running. */
+    public static int count(int shortForm, int longForm) {
+        return isLong() ? longForm : shortForm;
+    }
+}
