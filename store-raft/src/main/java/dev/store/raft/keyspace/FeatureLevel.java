@@ -26,8 +26,11 @@ public final class FeatureLevel {
     /** Leases and operation ids belong to the principal that created them. */
     public static final int OWNERSHIP = 4;
 
+    /** Commands and records that the protocol adapters need to match the real servers, such as values of etcd's maximum size. */
+    public static final int ADAPTER_PARITY = 5;
+
     /** The newest rules that this version knows. */
-    public static final int NEWEST = OWNERSHIP;
+    public static final int NEWEST = ADAPTER_PARITY;
 
     private FeatureLevel() {}
 
