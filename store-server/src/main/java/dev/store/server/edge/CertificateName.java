@@ -55,8 +55,12 @@ public final class CertificateName extends ServerTransportFilter {
     @Override
     public Attributes transportReady(Attributes transport) {
         Channel connection = connections.apply(transport);
-        String name = connection == null ? null : of(connection);
-        return name == null ? transport : transport.toBuilder().set(KEY, name).build();
+        if (connection == null || !NodeTls.isEncrypted(connection)) {
+            return transport;
+        }
+        Attributes.Builder encrypted = transport.toBuilder().set(Encryption.KEY, true);
+        String name = of(connection);
+        return name == null ? encrypted.build() : encrypted.set(KEY, name).build();
     }
 
     /** The encoded {@link ClientCertificate} of a connection; null if the client presented none. */

@@ -158,12 +158,12 @@ public final class GrpcPort {
     /**
      * Adds a public service of another protocol.
      *
-     * @param translator sees each call first, so that it can tell of all failures in the terms of that protocol
+     * @param translators see each call before the checks, the last one first, so that it can tell of all failures in the terms of that protocol
      */
-    public GrpcPort add(ServerServiceDefinition service, ServerInterceptor translator) {
+    public GrpcPort add(ServerServiceDefinition service, ServerInterceptor... translators) {
         AuthorizedHandler.requireForAll(service);
         services.add(service.getServiceDescriptor().getName());
-        return addPublic(ServerInterceptors.intercept(ServerInterceptors.intercept(service, checks), translator));
+        return addPublic(ServerInterceptors.intercept(ServerInterceptors.intercept(service, checks), translators));
     }
 
     /**

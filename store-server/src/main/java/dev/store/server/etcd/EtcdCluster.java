@@ -1,11 +1,13 @@
 package dev.store.server.etcd;
 
+import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.ReplicaInfo.MemberAddress;
 import dev.store.raft.v1.AddLearnerChange;
 import dev.store.raft.v1.MembershipChange;
+import dev.store.server.edge.Reads;
 import dev.store.server.edge.Rule;
 import dev.store.server.edge.ServiceMethods;
 import dev.store.server.etcd.v3.ClusterGrpc;
@@ -20,6 +22,7 @@ import dev.store.server.etcd.v3.MemberRemoveRequest;
 import dev.store.server.etcd.v3.MemberRemoveResponse;
 import dev.store.server.etcd.v3.MemberUpdateRequest;
 import dev.store.server.etcd.v3.MemberUpdateResponse;
+import dev.store.server.settings.TlsMode;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import java.util.List;
@@ -31,8 +34,12 @@ final class EtcdCluster implements BindableService {
     private final Replica replica;
     private final EtcdHeaders headers;
     private final PatientChanges changes;
+    private final Reads reads;
+    private final TlsMode tls;
 
-    EtcdCluster(EtcdParts parts, ScheduledExecutorService timer) {
+    EtcdCluster(EtcdParts parts, ScheduledExecutorService timer, TlsMode tls) {
+        this.reads = parts.reads();
+        this.tls = tls;
         this.replica = parts.replica();
         this.headers = parts.headers();
         this.changes = new PatientChanges(replica::changeMembership, timer);
@@ -50,15 +57,20 @@ final class EtcdCluster implements BindableService {
     }
 
     private CompletableFuture<MemberListResponse> memberList(Caller caller, MemberListRequest request) {
-        return CompletableFuture.completedFuture(MemberListResponse.newBuilder()
+        MemberUrls urls = MemberUrls.forCurrentCall(tls);
+        CompletableFuture<?> current = request.getLinearizable()
+                ? reads.fresh(ReadOptions.getDefaultInstance())
+                : CompletableFuture.completedFuture(null);
+        return current.thenApply(done -> MemberListResponse.newBuilder()
                 .setHeader(headers.withoutRevision())
-                .addAllMembers(members())
+                .addAllMembers(members(urls))
                 .build());
     }
 
     /** A voter is added as a learner, and promoted as soon as it has caught up. */
     private CompletableFuture<MemberAddResponse> memberAdd(Caller caller, MemberAddRequest request) {
-        AddLearnerChange member = MemberUrls.parse(request.getPeerURLsList());
+        MemberUrls urls = MemberUrls.forCurrentCall(tls);
+        AddLearnerChange member = urls.parse(request.getPeerURLsList());
         CompletableFuture<Void> added =
                 changes.whenFree(change(caller).setAddLearner(member).build());
         CompletableFuture<Void> done = request.getIsLearner()
@@ -68,9 +80,9 @@ final class EtcdCluster implements BindableService {
                 .setHeader(headers.withoutRevision())
                 .setMember(Member.newBuilder()
                         .setID(idOf(member.getName()))
-                        .addPeerURLs(MemberUrls.of(member.getRaftEndpoint()))
+                        .addPeerURLs(urls.peer(member.getRaftEndpoint()))
                         .setIsLearner(request.getIsLearner()))
-                .addAllMembers(members())
+                .addAllMembers(members(urls))
                 .build());
     }
 
@@ -83,22 +95,24 @@ final class EtcdCluster implements BindableService {
     }
 
     private CompletableFuture<MemberPromoteResponse> memberPromote(Caller caller, MemberPromoteRequest request) {
+        MemberUrls urls = MemberUrls.forCurrentCall(tls);
         MemberAddress member = named(request.getID());
         if (!member.learner()) {
             throw EtcdErrors.memberNotLearner();
         }
         return changes.whenFree(promotion(caller, member.name())).thenApply(done -> MemberPromoteResponse.newBuilder()
                 .setHeader(headers.withoutRevision())
-                .addAllMembers(members())
+                .addAllMembers(members(urls))
                 .build());
     }
 
     private CompletableFuture<MemberRemoveResponse> memberRemove(Caller caller, MemberRemoveRequest request) {
+        MemberUrls urls = MemberUrls.forCurrentCall(tls);
         MemberAddress member = named(request.getID());
         return changes.whenFree(change(caller).setRemove(member.name()).build())
                 .thenApply(done -> MemberRemoveResponse.newBuilder()
                         .setHeader(headers.withoutRevision())
-                        .addAllMembers(members().stream()
+                        .addAllMembers(members(urls).stream()
                                 .filter(each -> each.getID() != request.getID())
                                 .toList())
                         .build());
@@ -106,15 +120,16 @@ final class EtcdCluster implements BindableService {
 
     /** A member keeps its addresses for as long as it is one. */
     private CompletableFuture<MemberUpdateResponse> memberUpdate(Caller caller, MemberUpdateRequest request) {
+        MemberUrls urls = MemberUrls.forCurrentCall(tls);
         MemberAddress member = named(request.getID());
-        String url = MemberUrls.of(member.raftEndpoint());
-        if (!request.getPeerURLsList().equals(List.of(url))) {
+        String url = urls.peer(member.raftEndpoint());
+        if (!urls.nameOnly(request.getPeerURLsList(), member.raftEndpoint())) {
             throw EtcdErrors.refused("member \"" + member.name() + "\" is reached at " + url
                     + " and cannot be moved (expected: that URL; to move it, remove it and add it again)");
         }
         return CompletableFuture.completedFuture(MemberUpdateResponse.newBuilder()
                 .setHeader(headers.withoutRevision())
-                .addAllMembers(members())
+                .addAllMembers(members(urls))
                 .build());
     }
 
@@ -134,14 +149,14 @@ final class EtcdCluster implements BindableService {
                 .orElse(0);
     }
 
-    private List<Member> members() {
+    private List<Member> members(MemberUrls urls) {
         ReplicaInfo info = replica.info();
         return info.members().stream()
                 .map(member -> Member.newBuilder()
                         .setID(member.id())
                         .setName(member.name())
-                        .addPeerURLs(MemberUrls.of(member.raftEndpoint()))
-                        .addClientURLs(MemberUrls.of(member.clientEndpoint()))
+                        .addPeerURLs(urls.peer(member.raftEndpoint()))
+                        .addClientURLs(urls.client(member.clientEndpoint()))
                         .setIsLearner(member.learner())
                         .build())
                 .toList();

@@ -54,12 +54,14 @@ public final class EtcdFace implements Face {
                 new EtcdKv(parts),
                 watch,
                 leases,
-                new EtcdCluster(parts, core.threads().timer()),
                 maintenance,
                 new EtcdAuth(core.accounts(), core.gate(), headers),
                 new EtcdLocks(line),
                 elections);
         services.forEach(service -> ports.grpc().add(service.bindService(), translator));
+        EtcdCluster cluster = new EtcdCluster(
+                parts, core.threads().timer(), core.settings().tls().mode());
+        ports.grpc().add(cluster.bindService(), MemberUrls.interceptor(), translator);
         ports.http()
                 .add(new EtcdJson("{\"etcdserver\":\"" + VERSION + "\",\"etcdcluster\":\"" + CLUSTER_VERSION + "\"}"));
     }

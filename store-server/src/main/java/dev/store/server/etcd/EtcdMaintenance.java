@@ -10,11 +10,16 @@ import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.server.edge.Reads;
 import dev.store.server.edge.Rule;
 import dev.store.server.edge.ServiceMethods;
+import dev.store.server.etcd.v3.AlarmMember;
 import dev.store.server.etcd.v3.AlarmRequest;
 import dev.store.server.etcd.v3.AlarmRequest.AlarmAction;
 import dev.store.server.etcd.v3.AlarmResponse;
+import dev.store.server.etcd.v3.AlarmType;
 import dev.store.server.etcd.v3.DefragmentRequest;
 import dev.store.server.etcd.v3.DefragmentResponse;
+import dev.store.server.etcd.v3.DowngradeInfo;
+import dev.store.server.etcd.v3.DowngradeRequest;
+import dev.store.server.etcd.v3.DowngradeResponse;
 import dev.store.server.etcd.v3.HashKVRequest;
 import dev.store.server.etcd.v3.HashKVResponse;
 import dev.store.server.etcd.v3.HashRequest;
@@ -41,6 +46,8 @@ final class EtcdMaintenance implements BindableService {
             .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
             .build();
 
+    private static final long NEVER_COMPACTED = -1;
+
     private final Replica replica;
     private final Reads reads;
     private final EtcdHeaders headers;
@@ -56,7 +63,7 @@ final class EtcdMaintenance implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(MaintenanceGrpc.getServiceDescriptor(), Caller.ETCD)
-                .answer(MaintenanceGrpc.getAlarmMethod(), Rule.known(), this::alarm)
+                .answer(MaintenanceGrpc.getAlarmMethod(), EtcdRules.ALARM, this::alarm)
                 .answer(MaintenanceGrpc.getStatusMethod(), Rule.known(), this::status)
                 .answer(MaintenanceGrpc.getDefragmentMethod(), EtcdRules.manage(), this::defragment)
                 .answer(MaintenanceGrpc.getHashMethod(), EtcdRules.manage(), this::hash)
@@ -66,16 +73,34 @@ final class EtcdMaintenance implements BindableService {
                         EtcdRules.<SnapshotRequest>manage().shown(),
                         this::snapshot)
                 .answer(MaintenanceGrpc.getMoveLeaderMethod(), EtcdRules.manage(), this::moveLeader)
+                .answer(MaintenanceGrpc.getDowngradeMethod(), EtcdRules.manage(), this::downgrade)
                 .bound();
     }
 
-    /** There are none: a member that cannot go on stops, and says why. */
+    /** Reports {@code NOSPACE} while this member's disk is full. The alarm ends by itself, so there is none to deactivate. */
     private CompletableFuture<AlarmResponse> alarm(Caller caller, AlarmRequest request) {
         if (request.getAction() == AlarmAction.ACTIVATE) {
             throw EtcdErrors.refused("action: ACTIVATE (expected: GET or DEACTIVATE; alarms cannot be raised here)");
         }
-        // As in etcd, this answer alone has no header.
-        return CompletableFuture.completedFuture(AlarmResponse.getDefaultInstance());
+        return replica.localCalls().status().thenApply(status -> {
+            AlarmResponse.Builder response = AlarmResponse.newBuilder().setHeader(headers.now());
+            boolean asked = request.getAlarm() == AlarmType.NONE || request.getAlarm() == AlarmType.NOSPACE;
+            if (request.getAction() == AlarmAction.GET
+                    && asked
+                    && status.getStorage().getFull()) {
+                response.addAlarms(AlarmMember.newBuilder()
+                        .setMemberID(replica.info().memberId())
+                        .setAlarm(AlarmType.NOSPACE));
+            }
+            return response.build();
+        });
+    }
+
+    private CompletableFuture<DowngradeResponse> downgrade(Caller caller, DowngradeRequest request) {
+        return CompletableFuture.completedFuture(DowngradeResponse.newBuilder()
+                .setHeader(headers.now())
+                .setVersion(Downgrades.answer(request))
+                .build());
     }
 
     private CompletableFuture<StatusResponse> status(Caller caller, StatusRequest request) {
@@ -91,6 +116,10 @@ final class EtcdMaintenance implements BindableService {
             StatusResponse.Builder answer = StatusResponse.newBuilder()
                     .setHeader(headers.at(info.revision()))
                     .setVersion(EtcdFace.VERSION)
+                    .setStorageVersion(EtcdFace.CLUSTER_VERSION)
+                    .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
+                    // Only the disk limits the database.
+                    .setDbSizeQuota(size + status.getStorage().getFreeBytes())
                     .setDbSize(size)
                     // Not known before the first file of the database is written, when nothing can be given back
                     // either.
@@ -136,17 +165,10 @@ final class EtcdMaintenance implements BindableService {
     private CompletableFuture<HashKVResponse> hashKV(Caller caller, HashKVRequest request) {
         return reads.large(LOCAL, view -> HashKVResponse.newBuilder()
                 .setHeader(headers.at(view.revision()))
-                .setHash(hash(view, hashable(request.getRevision(), view)))
-                .setCompactRevision(view.compactRevision())
+                .setHash(hash(view, Math.max(0, request.getRevision())))
+                .setHashRevision(request.getRevision() > 0 ? request.getRevision() : view.revision())
+                .setCompactRevision(view.compactRevision() == 0 ? NEVER_COMPACTED : view.compactRevision())
                 .build());
-    }
-
-    /** Etcd 3.4 hashes no state at or before the compaction revision, although that one can still be read. */
-    private static long hashable(long revision, KeyspaceView view) {
-        if (revision > 0 && revision <= view.compactRevision()) {
-            throw EtcdErrors.compacted();
-        }
-        return Math.max(0, revision);
     }
 
     /** Half of the bits, mixed with the others. */

@@ -10,6 +10,7 @@ import dev.store.raft.keyspace.RequestRights;
 import dev.store.raft.keyspace.TxnRequests;
 import dev.store.server.edge.Gate;
 import dev.store.server.edge.Rule;
+import dev.store.server.etcd.v3.AlarmRequest;
 import dev.store.server.etcd.v3.DeleteRangeRequest;
 import dev.store.server.etcd.v3.PutRequest;
 import dev.store.server.etcd.v3.RangeRequest;
@@ -49,6 +50,15 @@ final class EtcdRules {
                 }
             })
             .each();
+
+    /** Every known caller may list alarms. The other actions are for operators. */
+    static final Rule<AlarmRequest> ALARM = Rule.shows((rights, caller, request) -> {
+        if (request.getAction() == AlarmRequest.AlarmAction.GET) {
+            rights.demandAny();
+        } else {
+            rights.demand(Demand.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE));
+        }
+    });
 
     private EtcdRules() {}
 

@@ -2,7 +2,15 @@ package dev.store.server.etcd;
 
 import dev.store.raft.keyspace.Requests;
 import dev.store.raft.v1.AddLearnerChange;
+import dev.store.server.edge.Encryption;
 import dev.store.server.settings.Endpoint;
+import dev.store.server.settings.TlsMode;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -10,21 +18,63 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Addresses of members as URLs. A member of Store has a name and two addresses, which all others must know from the start;
- * etcd's call to add one has room for URLs only. So the name and the address for clients ride in the URL:
- * {@code http://name@host:raft-port?client=host:client-port}.
+ * The addresses of members as URLs, for the client of one call.
+ *
+ * <p>Clients dial the URLs in the member list, so client URLs have the scheme that the caller itself uses. This keeps both kinds of
+ * clients working while a cluster serves TLS beside plain text.
+ *
+ * <p>A new member needs a name and two addresses, but etcd's request has only peer URLs. The name and the client address are therefore
+ * parts of the URL: {@code http://name@host:raft-port?client=host:client-port}.
  */
 final class MemberUrls {
     private static final String EXPECTED = "(expected: one URL http://NAME@HOST:RAFT-PORT?client=HOST:CLIENT-PORT)";
+    private static final Context.Key<Boolean> CALLER_USES_TLS = Context.keyWithDefault("caller-uses-tls", false);
 
-    private MemberUrls() {}
+    private final TlsMode mode;
+    private final boolean callerUsesTls;
 
-    static String of(String endpoint) {
-        return "http://" + endpoint;
+    private MemberUrls(TlsMode mode, boolean callerUsesTls) {
+        this.mode = mode;
+        this.callerUsesTls = callerUsesTls;
+    }
+
+    /** The URLs for the call that this thread is starting. Its service must be behind {@link #interceptor}. */
+    static MemberUrls forCurrentCall(TlsMode mode) {
+        return new MemberUrls(mode, CALLER_USES_TLS.get());
+    }
+
+    static ServerInterceptor interceptor() {
+        return new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                Context context = Context.current().withValue(CALLER_USES_TLS, Encryption.isUsedBy(call, headers));
+                return Contexts.interceptCall(context, call, headers, next);
+            }
+        };
+    }
+
+    String client(String endpoint) {
+        return (callerUsesTls || !mode.takesPlain() ? "https://" : "http://") + endpoint;
+    }
+
+    String peer(String endpoint) {
+        return (mode.dials() ? "https://" : "http://") + endpoint;
+    }
+
+    /** Whether the URLs are just the one of a Raft endpoint. */
+    boolean nameOnly(List<String> urls, String endpoint) {
+        return urls.equals(List.of("http://" + endpoint))
+                || (allowsHttps() && urls.equals(List.of("https://" + endpoint)));
+    }
+
+    /** The setting {@code tls.mode} decides how members connect, so a URL must not promise TLS where there is none. */
+    private boolean allowsHttps() {
+        return mode != TlsMode.OFF;
     }
 
     /** The member that is to be added. */
-    static AddLearnerChange parse(List<String> urls) {
+    AddLearnerChange parse(List<String> urls) {
         if (urls.size() != 1) {
             throw invalid(String.join(",", urls));
         }
@@ -33,7 +83,8 @@ final class MemberUrls {
             URI url = new URI(text);
             String name = url.getUserInfo();
             String query = url.getQuery();
-            if (!"http".equals(url.getScheme()) || name == null || query == null || !query.startsWith("client=")) {
+            boolean known = "http".equals(url.getScheme()) || (allowsHttps() && "https".equals(url.getScheme()));
+            if (!known || name == null || query == null || !query.startsWith("client=")) {
                 throw invalid(text);
             }
             return AddLearnerChange.newBuilder()

@@ -55,6 +55,7 @@ final class SnapshotBlobs extends ServerCallStreamObserver<SnapshotChunk> {
                 .setHeader(header)
                 .setRemainingBytes(Math.max(0, expected - sent))
                 .setBlob(data)
+                .setVersion(EtcdFace.CLUSTER_VERSION)
                 .build());
     }
 

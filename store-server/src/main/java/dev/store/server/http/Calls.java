@@ -10,6 +10,7 @@ import dev.store.raft.Caller;
 import dev.store.raft.access.Demand;
 import dev.store.raft.access.Rights;
 import dev.store.server.edge.CertificateName;
+import dev.store.server.edge.Encryption;
 import dev.store.server.edge.Gate;
 import dev.store.server.edge.GrpcPort;
 import io.grpc.CallOptions;
@@ -63,6 +64,9 @@ public final class Calls implements AutoCloseable {
         Metadata who = proof(request);
         putOrigin(request, who);
         putSpan(request, who);
+        if (caller.encrypted()) {
+            who.put(Encryption.HEADER, "true");
+        }
         if (caller.certificateName() != null) {
             who.put(CertificateName.HEADER, caller.certificateName());
         }

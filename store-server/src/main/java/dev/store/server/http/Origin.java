@@ -2,6 +2,7 @@ package dev.store.server.http;
 
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.server.edge.CertificateName;
+import dev.store.server.tls.NodeTls;
 import io.netty.channel.Channel;
 import io.netty.util.Attribute;
 import io.netty.util.AttributeKey;
@@ -13,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param address its IP address
  * @param certificateName whom its certificate vouches for; null if it has shown none
+ * @param encrypted whether the connection uses TLS
  */
-record Origin(String address, @Nullable String certificateName) {
+record Origin(String address, @Nullable String certificateName, boolean encrypted) {
     private static final AttributeKey<Origin> KNOWN = AttributeKey.valueOf("store-origin");
 
     /** That of a request; found out once for all of its connection. */
@@ -26,7 +28,10 @@ record Origin(String address, @Nullable String certificateName) {
             String address = request.remoteAddress().getAddress().getHostAddress();
             // The zone of an address names a network card of this machine.
             int zone = address.indexOf('%');
-            origin = new Origin(zone < 0 ? address : address.substring(0, zone), CertificateName.of(connection));
+            origin = new Origin(
+                    zone < 0 ? address : address.substring(0, zone),
+                    CertificateName.of(connection),
+                    NodeTls.isEncrypted(connection));
             known.set(origin);
         }
         return origin;

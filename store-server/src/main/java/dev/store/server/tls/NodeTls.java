@@ -194,6 +194,11 @@ public final class NodeTls implements MemberTls, AutoCloseable {
         return chain.isEmpty() ? null : tls.credentials.describe(chain);
     }
 
+    /** Whether a connection uses TLS. */
+    public static boolean isEncrypted(Channel connection) {
+        return connection.pipeline().get(SslHandler.class) != null;
+    }
+
     /** Whether the other end of a session presented the certificate of a member. */
     public boolean isMember(SSLSession session) {
         return isMember(TlsConnections.chain(session));

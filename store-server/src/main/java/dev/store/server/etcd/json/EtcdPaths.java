@@ -46,6 +46,8 @@ final class EtcdPaths {
         add("/maintenance/status", MaintenanceGrpc.getStatusMethod());
         add("/maintenance/defragment", MaintenanceGrpc.getDefragmentMethod());
         add("/maintenance/hash", MaintenanceGrpc.getHashKVMethod());
+        add("/maintenance/hashkv", MaintenanceGrpc.getHashKVMethod());
+        add("/maintenance/downgrade", MaintenanceGrpc.getDowngradeMethod());
         add("/maintenance/snapshot", MaintenanceGrpc.getSnapshotMethod());
         add("/maintenance/transfer-leadership", MaintenanceGrpc.getMoveLeaderMethod());
         add("/lock/lock", LockGrpc.getLockMethod());
