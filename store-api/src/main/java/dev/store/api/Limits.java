@@ -85,8 +85,11 @@ public final class Limits {
     /** Most answers kept for one client: how many operations it may have under way. */
     public static final int OPERATIONS_PER_CLIENT = 4_096;
 
-    /** Longest name of a service, node, instance, check, port, zone or region, and longest version, in characters. */
+    /** Longest name of a service, port, zone, region or metadata entry, and longest version, in characters. */
     public static final int DISCOVERY_NAME_CHARACTERS = 128;
+
+    /** Longest id of an instance, and longest name of a node or check, in characters. */
+    public static final int INSTANCE_ID_CHARACTERS = 512;
 
     /** Longest address of an instance, in characters. */
     public static final int INSTANCE_ADDRESS_CHARACTERS = 253;
@@ -95,19 +98,25 @@ public final class Limits {
     public static final int INSTANCE_PORTS = 16;
 
     /** Greatest weight of an instance. */
-    public static final int INSTANCE_WEIGHT = 10_000;
+    public static final int INSTANCE_WEIGHT = 6_553_500;
 
-    /** Most tags of an instance, and most entries of its metadata. */
-    public static final int INSTANCE_TAGS = 64;
+    /** Most tags of an instance. */
+    public static final int INSTANCE_TAGS = 1_024;
+
+    /** Longest tag of an instance, in characters. */
+    public static final int TAG_CHARACTERS = 4_096;
+
+    /** Most entries of an instance's metadata, and most adapter fields of an instance or check. */
+    public static final int INSTANCE_METADATA = 256;
 
     /** Longest value of an instance's metadata, in characters. */
-    public static final int METADATA_VALUE_CHARACTERS = 1_024;
+    public static final int METADATA_VALUE_CHARACTERS = 4_096;
 
     /** Most checks of an instance, without its heartbeat. */
-    public static final int INSTANCE_CHECKS = 8;
+    public static final int INSTANCE_CHECKS = 64;
 
     /** Most bytes of an instance, encoded. */
-    public static final int INSTANCE_BYTES = 16 * 1024;
+    public static final int INSTANCE_BYTES = 64 * 1024;
 
     /** Longest time to live of an ephemeral instance. */
     public static final Duration INSTANCE_TTL_MAX = Duration.ofDays(1);

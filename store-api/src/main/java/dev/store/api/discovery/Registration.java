@@ -73,7 +73,7 @@ public final class Registration {
         return of(instance.toBuilder().setRegion(region));
     }
 
-    /** Share of the load relative to others, 1 to 10,000; 100 if not set. */
+    /** Share of the load relative to others, 1 to 6,553,500; 100 if not set. */
     public Registration weight(int weight) {
         return of(instance.toBuilder().setWeight(weight));
     }

@@ -101,7 +101,7 @@ public final class ServiceInstance {
         return instance().getRegion();
     }
 
-    /** Share of the load relative to others, 1 to 10,000. */
+    /** Share of the load relative to others, 1 to 6,553,500. */
     public int weight() {
         return instance().getWeight() == 0 ? DEFAULT_WEIGHT : instance().getWeight();
     }

@@ -174,7 +174,7 @@ public final class ServicesClient {
                 .setDraining(draining));
     }
 
-    /** Changes the share of the load that an instance gets, 1 to 10,000. */
+    /** Changes the share of the load that an instance gets, 1 to 6,553,500. */
     public CompletableFuture<Void> weight(String service, String node, String id, int weight) {
         return update(UpdateInstanceRequest.newBuilder()
                 .setRef(ref(service, node, id))

@@ -113,7 +113,11 @@ final class ServiceRegister extends StreamCommand {
     @Option(names = "--region", paramLabel = "REGION", order = 8, description = "Its region.")
     String region = "";
 
-    @Option(names = "--weight", paramLabel = "N", order = 9, description = "Share of the load, 1 to 10000, of 100.")
+    @Option(
+            names = "--weight",
+            paramLabel = "N",
+            order = 9,
+            description = "Share of the load, 1 to 6553500; default 100.")
     int weight;
 
     @Option(names = "--tag", split = ",", paramLabel = "TAG", order = 10, description = "A tag.")

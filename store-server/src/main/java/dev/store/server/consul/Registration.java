@@ -87,7 +87,7 @@ final class Registration {
         if (passing < 0 || passing > 65_535) {
             throw ConsulException.badRequest("Invalid Weights.Passing: " + passing + " (expected: 1 to 65535)");
         }
-        return Math.min(Limits.INSTANCE_WEIGHT, Math.max(1, passing) * WEIGHT);
+        return Math.min(10_000, Math.max(1, passing) * WEIGHT);
     }
 
     /** Other metadata that nobody must see as Consul's. */

@@ -33,18 +33,29 @@ record ActiveCheck(CheckId id, Instance instance, Check check, long createRevisi
     }
 
     int port() {
-        String name =
-                switch (check.getKindCase()) {
-                    case HTTP -> check.getHttp().getPort();
-                    case TCP -> check.getTcp().getPort();
-                    case GRPC -> check.getGrpc().getPort();
-                    default -> "";
-                };
+        return port(instance, check);
+    }
+
+    /** The port that a check connects to; 0 if the instance has no such port. */
+    static int port(Instance instance, Check check) {
+        if (check.getPortNumber() != 0) {
+            return check.getPortNumber();
+        }
+        String name = portName(check);
         for (Port port : instance.getPortsList()) {
             if (name.isEmpty() || port.getName().equals(name)) {
                 return port.getNumber();
             }
         }
-        throw new IllegalStateException("check " + id + " names no port (expected: one of the instance)");
+        return 0;
+    }
+
+    static String portName(Check check) {
+        return switch (check.getKindCase()) {
+            case HTTP -> check.getHttp().getPort();
+            case TCP -> check.getTcp().getPort();
+            case GRPC -> check.getGrpc().getPort();
+            default -> "";
+        };
     }
 }

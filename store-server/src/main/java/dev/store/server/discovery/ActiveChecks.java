@@ -82,7 +82,7 @@ final class ActiveChecks {
         Map<CheckId, ActiveCheck> all = new HashMap<>();
         ServiceView view = registry.view();
         for (String namespace : view.namespaces()) {
-            for (ServiceSnapshot service : view.services(namespace).values()) {
+            for (ServiceSnapshot service : view.servicesAndNodes(namespace)) {
                 for (LiveInstance live : service.instances()) {
                     for (Check check : live.instance().getChecksList()) {
                         if (ActiveCheck.isActive(check)) {

@@ -8,15 +8,14 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 
 /** Refuses registrations whose active checks this cluster would not do. */
-final class CheckRules implements DiscoveryService.RegistrationRules {
+final class CheckRules {
     private final ChecksSettings settings;
 
     CheckRules(ChecksSettings settings) {
         this.settings = settings;
     }
 
-    @Override
-    public void check(Instance instance) {
+    void check(Instance instance) {
         for (int i = 0; i < instance.getChecksCount(); i++) {
             Check check = instance.getChecks(i);
             if (!ActiveCheck.isActive(check)) {

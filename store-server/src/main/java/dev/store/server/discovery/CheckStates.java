@@ -5,7 +5,15 @@ import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.Check;
+import dev.store.api.v1.CheckOrBuilder;
 import dev.store.api.v1.CheckState;
+import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.HttpHeader;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceState;
+import dev.store.raft.v1.CheckRecord;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Finds checks of instances, and cuts what they say. */
 final class CheckStates {
@@ -29,6 +37,55 @@ final class CheckStates {
             }
         }
         throw notFound(live, name);
+    }
+
+    /** The TTL of a check; 0 if it has none or the instance has no such check. */
+    static long ttlMs(Instance instance, String name) {
+        for (Check check : instance.getChecksList()) {
+            if (check.getName().equals(name)) {
+                return check.getReported().getTtlMs();
+            }
+        }
+        return 0;
+    }
+
+    /** The worst status among checks; passing if there are none. */
+    static HealthStatus worst(List<CheckState> states) {
+        HealthStatus status = HealthStatus.HEALTH_STATUS_PASSING;
+        for (CheckState state : states) {
+            status = state.getStatusValue() > status.getNumber() ? state.getStatus() : status;
+        }
+        return status;
+    }
+
+    /** The record of a check's next result; {@code known} is null for a new check. */
+    static CheckRecord next(@Nullable CheckState known, HealthStatus status, String output) {
+        boolean same = known != null && known.getModRevision() > 0 && known.getStatus() == status;
+        return CheckRecord.newBuilder()
+                .setStatus(status)
+                .setOutput(shortened(output))
+                .setSinceMs(known != null && same ? known.getSinceMs() : 0)
+                .setNeverWell(status == HealthStatus.HEALTH_STATUS_CRITICAL && (known == null || known.getNeverWell()))
+                .build();
+    }
+
+    /** The state without the header values and bodies of its HTTP checks, which may be credentials. */
+    static InstanceState withoutSecrets(InstanceState state) {
+        if (state.getInstance().getChecksList().stream().noneMatch(CheckStates::hasSecrets)) {
+            return state;
+        }
+        InstanceState.Builder shown = state.toBuilder();
+        for (Check.Builder check : shown.getInstanceBuilder().getChecksBuilderList()) {
+            if (hasSecrets(check)) {
+                check.getHttpBuilder().clearBody().getHeadersBuilderList().forEach(HttpHeader.Builder::clearValue);
+            }
+        }
+        return shown.build();
+    }
+
+    private static boolean hasSecrets(CheckOrBuilder check) {
+        return check.getHttp().getHeadersCount() > 0
+                || !check.getHttp().getBody().isEmpty();
     }
 
     private static StoreException notFound(LiveInstance live, String name) {

@@ -1,6 +1,7 @@
 package dev.store.server.discovery;
 
 import dev.store.api.error.StoreException;
+import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.server.edge.NameLookups;
 import dev.store.server.edge.NodeThreads;
 import dev.store.server.face.Core;
@@ -8,6 +9,7 @@ import dev.store.server.face.Face;
 import dev.store.server.face.Ports;
 import dev.store.server.metrics.Figures;
 import dev.store.server.records.KnownServices;
+import dev.store.server.records.NewestLevel;
 import dev.store.server.records.RecordView;
 import dev.store.server.settings.ChecksSettings;
 import java.net.InetAddress;
@@ -39,13 +41,19 @@ public final class DiscoveryFace implements Face {
 
     @Override
     public void open(Core core, Ports ports) {
-        Registry registry = new Registry(core.records(), view);
+        Registry registry = new Registry(core.replica(), core.records(), view);
+        CheckRules checks = new CheckRules(core.settings().checks());
+        UpgradeRules upgrade =
+                new UpgradeRules(new NewestLevel(core.replica(), core.records(), FeatureLevel.ADAPTER_PARITY));
         startJobs(core, registry);
         DiscoveryService service = new DiscoveryService(
                 registry,
                 new Heartbeats(core.replica(), registry, core.headers()),
                 core.headers(),
-                new CheckRules(core.settings().checks()),
+                instance -> {
+                    checks.check(instance);
+                    return upgrade.check(instance);
+                },
                 core.gate());
         ports.grpc()
                 .add(service.bound(
@@ -58,6 +66,7 @@ public final class DiscoveryFace implements Face {
         NodeThreads threads = core.threads();
         Reaper reaper = new Reaper(core.replica(), registry, System::nanoTime);
         threads.every(Duration.ofMillis(250), "instances", reaper::run);
+        threads.every(Duration.ofMillis(250), "aliases", new AliasChecks(core.replica(), registry)::run);
         threads.every(Duration.ofSeconds(1), "outputs", registry::writeLateOutputs);
         ChecksSettings checks = core.settings().checks();
         if (checks.enabled()) {

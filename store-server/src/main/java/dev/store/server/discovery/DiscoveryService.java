@@ -5,6 +5,7 @@ import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.Check;
 import dev.store.api.v1.DeregisterRequest;
 import dev.store.api.v1.DeregisterResponse;
 import dev.store.api.v1.DiscoveryGrpc;
@@ -14,6 +15,7 @@ import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.HeartbeatRequest;
 import dev.store.api.v1.HeartbeatResponse;
 import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.ListServicesRequest;
 import dev.store.api.v1.ListServicesResponse;
 import dev.store.api.v1.ReadConsistency;
@@ -31,6 +33,7 @@ import dev.store.api.v1.UpdateInstanceResponse;
 import dev.store.raft.Caller;
 import dev.store.raft.access.Demand;
 import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.Rights;
 import dev.store.raft.keyspace.Requests;
 import dev.store.raft.v1.CommandResult;
 import dev.store.server.edge.Gate;
@@ -49,6 +52,8 @@ import java.util.concurrent.CompletableFuture;
 final class DiscoveryService {
     /** Each of them may name many instances. */
     private static final int HEARTBEATS_AT_ONCE = 16;
+
+    private static final int REPLACES_MAX = 64;
 
     private static final ReadOptions FROM_MEMORY = ReadOptions.newBuilder()
             .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
@@ -79,9 +84,7 @@ final class DiscoveryService {
         return new ServiceMethods(DiscoveryGrpc.getServiceDescriptor(), Caller.STORE)
                 .answer(
                         DiscoveryGrpc.getRegisterMethod(),
-                        Rule.write(
-                                AccessKind.ACCESS_KIND_SERVICES,
-                                request -> NameSpan.of(request.getInstance().getService())),
+                        Rule.changes(DiscoveryService::demandRegistration),
                         this::register)
                 .answer(
                         DiscoveryGrpc.getDeregisterMethod(),
@@ -132,17 +135,38 @@ final class DiscoveryService {
                 .bound();
     }
 
+    /** An alias check shows the health of another service, so it needs the permission to read that service. */
+    private static void demandRegistration(Rights rights, Caller caller, RegisterRequest request) {
+        AccessKind kind = AccessKind.ACCESS_KIND_SERVICES;
+        rights.demand(Demand.write(
+                kind, caller.namespace(), NameSpan.of(request.getInstance().getService())));
+        for (InstanceRef replaced : request.getReplacesList()) {
+            rights.demand(Demand.write(kind, caller.namespace(), NameSpan.of(replaced.getService())));
+        }
+        for (Check check : request.getInstance().getChecksList()) {
+            if (check.hasAlias()) {
+                String service = check.getAlias().getService();
+                rights.demand(
+                        Demand.read(kind, caller.namespace(), service.isEmpty() ? NameSpan.ALL : NameSpan.of(service)));
+            }
+        }
+    }
+
     private CompletableFuture<RegisterResponse> register(Caller caller, RegisterRequest request) {
         Instance instance = request.getInstance();
         InstanceRequests.instance(instance);
-        rules.check(instance);
-        String registration = InstanceRequests.registration("registration", request.getRegistration());
+        InstanceRequests.registration("registration", request.getRegistration());
+        InstanceRequests.between("replaces", request.getReplacesCount(), 0, REPLACES_MAX);
+        request.getReplacesList().forEach(ref -> InstanceRequests.ref("replaces", ref));
+        CheckRequests.results(request);
         String replaced = replacedAddress(caller, instance);
-        return registry.register(caller, instance, registration).thenApply(result -> RegisterResponse.newBuilder()
-                .setHeader(headers.at(result.getRevision()))
-                .setTtlMs(instance.getTtlMs())
-                .setReplacedAddress(replaced)
-                .build());
+        return rules.check(instance)
+                .thenCompose(allowed -> registry.register(caller, request))
+                .thenApply(revision -> RegisterResponse.newBuilder()
+                        .setHeader(headers.at(revision))
+                        .setTtlMs(instance.getTtlMs())
+                        .setReplacedAddress(replaced)
+                        .build());
     }
 
     /** Empty if it is the same, and for a caller who may register but not see what is registered. */
@@ -186,7 +210,7 @@ final class DiscoveryService {
 
     private CompletableFuture<UpdateCheckResponse> updateCheck(Caller caller, UpdateCheckRequest request) {
         InstanceKey key = InstanceRequests.ref("ref", request.getRef());
-        InstanceRequests.name("check", request.getCheck());
+        InstanceRequests.id("check", request.getCheck());
         InstanceRequests.between("status", request.getStatusValue(), 1, 3);
         Registry.CheckResult result =
                 new Registry.CheckResult(request.getCheck(), request.getStatus(), request.getOutput(), true);
@@ -254,7 +278,7 @@ final class DiscoveryService {
 
     /** Answers with the encoded instances that fit. */
     private CompletableFuture<ByteString> resolve(Caller caller, ResolveRequest request) {
-        InstanceRequests.name("service", request.getService());
+        InstanceRequests.service("service", request.getService());
         check(request);
         CompletableFuture<Long> fresh = request.hasRead()
                 ? fresh(request.getRead())
@@ -265,7 +289,7 @@ final class DiscoveryService {
     private static void check(ResolveRequest request) {
         InstanceRequests.between("limit", request.getLimit(), 0, Limits.SERVICE_INSTANCES);
         InstanceRequests.between("tags", request.getTagsCount(), 0, Limits.INSTANCE_TAGS);
-        InstanceRequests.between("metadata", request.getMetadataCount(), 0, Limits.INSTANCE_TAGS);
+        InstanceRequests.between("metadata", request.getMetadataCount(), 0, Limits.INSTANCE_METADATA);
         for (HealthStatus status : request.getStatusesList()) {
             if (status == HealthStatus.UNRECOGNIZED || status == HealthStatus.HEALTH_STATUS_UNSPECIFIED) {
                 throw InstanceRequests.invalid("statuses", status.name(), "passing, warning or critical");
@@ -296,8 +320,8 @@ final class DiscoveryService {
 
     /** What a member demands of registrations beyond their form. */
     interface RegistrationRules {
-        /** Throws if the instance may not be registered here. */
-        void check(Instance instance);
+        /** Throws or fails if the instance may not be registered here. */
+        CompletableFuture<?> check(Instance instance);
     }
 
     /** Says that there is no place for one more watch. */

@@ -1,6 +1,8 @@
 package dev.store.server.discovery;
 
 import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.HttpCheck;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -8,32 +10,84 @@ import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One GET: the status decides, the beginning of the body is kept. */
+/** One HTTP request of a check. The status decides the result, and the beginning of the body is its output. */
 final class HttpProbe {
     private static final int BODY_BYTES = 1_024;
     private static final int TOO_MANY_REQUESTS = 429;
+    private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
 
     private final String host;
-    private final String path;
+    private final HttpCheck check;
     private final long bodyMs;
     private final CompletableFuture<Probes.Result> result;
+    private volatile @Nullable Redirect redirect;
 
-    /** @param bodyMs how long the body is waited for once the status is known */
-    HttpProbe(String host, String path, long bodyMs, CompletableFuture<Probes.Result> result) {
+    /** A response that points elsewhere. */
+    record Redirect(int status, String location) {}
+
+    /**
+     * @param host the value of the Host header, unless the check has its own
+     * @param bodyMs how long the body is waited for once the status is known
+     */
+    HttpProbe(String host, HttpCheck check, long bodyMs, CompletableFuture<Probes.Result> result) {
         this.host = host;
-        this.path = path;
+        this.check = check;
         this.bodyMs = bodyMs;
         this.result = result;
+    }
+
+    /** Where the response points, once there is a result; null if it is no redirect. */
+    @Nullable
+    Redirect redirect() {
+        return redirect;
+    }
+
+    private DefaultFullHttpRequest request() {
+        byte[] body = check.getBody().getBytes(StandardCharsets.UTF_8);
+        HttpMethod method = check.getMethod().isEmpty() ? HttpMethod.GET : HttpMethod.valueOf(check.getMethod());
+        DefaultFullHttpRequest request = new DefaultFullHttpRequest(
+                HttpVersion.HTTP_1_1,
+                method,
+                check.getPath().isEmpty() ? "/" : check.getPath(),
+                Unpooled.wrappedBuffer(body));
+        HttpHeaders headers = request.headers();
+        // Netty writes one byte for each character.
+        check.getHeadersList()
+                .forEach(header -> headers.add(
+                        header.getName(),
+                        header.getValueBytes()
+                                .toString(StandardCharsets.ISO_8859_1)
+                                .strip()));
+        Map.of(
+                        HttpHeaderNames.HOST, host,
+                        HttpHeaderNames.USER_AGENT, "store-check",
+                        HttpHeaderNames.ACCEPT, "text/plain, text/*, */*")
+                .forEach((name, value) -> {
+                    if (!headers.contains(name)) {
+                        headers.set(name, value);
+                    }
+                });
+        // The framing is ours, so that a check sends exactly one request.
+        headers.remove(HttpHeaderNames.TRANSFER_ENCODING)
+                .remove(HttpHeaderNames.CONTENT_LENGTH)
+                .set(HttpHeaderNames.CONNECTION, "close");
+        if (body.length > 0 || !(method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD))) {
+            headers.setInt(HttpHeaderNames.CONTENT_LENGTH, body.length);
+        }
+        return request;
     }
 
     void install(ChannelPipeline pipeline) {
@@ -47,12 +101,7 @@ final class HttpProbe {
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            DefaultFullHttpRequest request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, path);
-            request.headers()
-                    .set(HttpHeaderNames.HOST, host)
-                    .set(HttpHeaderNames.USER_AGENT, "store-check")
-                    .set(HttpHeaderNames.CONNECTION, "close");
-            var unused = context.writeAndFlush(request);
+            var unused = context.writeAndFlush(request());
         }
 
         @Override
@@ -82,6 +131,10 @@ final class HttpProbe {
                 return;
             }
             int code = head.status().code();
+            String location = head.headers().get(HttpHeaderNames.LOCATION);
+            if (location != null && REDIRECTS.contains(code)) {
+                redirect = new Redirect(code, location);
+            }
             String output = "HTTP " + code + (body.isEmpty() ? "" : ": " + body);
             HealthStatus status = code / 100 == 2
                     ? HealthStatus.HEALTH_STATUS_PASSING

@@ -8,6 +8,7 @@ import dev.store.api.v1.InstanceState;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.v1.CheckRecord;
 import dev.store.raft.v1.InstanceRecord;
+import dev.store.server.records.Instances;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,13 +18,25 @@ import org.jspecify.annotations.Nullable;
 
 /** The records of one instance, as the thread of the view knows them. */
 final class InstanceRecords {
-    private record CheckResult(CheckRecord value, long revision, long atMs) {}
+    /**
+     * The result of a check.
+     *
+     * @param stored false if the record has expired with its lease, and the result is the one that follows from that
+     */
+    private record CheckResult(CheckRecord value, long revision, long atMs, long leaseId, boolean stored) {
+        long sinceMs() {
+            return value.getSinceMs() == 0 ? atMs : value.getSinceMs();
+        }
+    }
+
+    private static final String EXPIRED = "TTL expired";
 
     private final InstanceKey key;
     private final Map<String, CheckResult> checks = new TreeMap<>();
     private @Nullable InstanceRecord definition;
     private @Nullable KeyRecord definitionRecord;
     private @Nullable KeyRecord heartbeat;
+    private @Nullable InstanceState node;
     private long lapsedAtMs;
     private long criticalRevision;
     private @Nullable LiveInstance live;
@@ -47,6 +60,14 @@ final class InstanceRecords {
     long sizeBytes() {
         InstanceRecord value = definition;
         long bytes = 1_600 + (value == null ? 0 : value.getSerializedSize() * 9L / 4);
+        if (value != null) {
+            Instance instance = value.getInstance();
+            // Short tags, metadata and checks need far more as objects than encoded.
+            bytes += 50L * Math.max(0, instance.getTagsCount() + instance.getMetadataCount() - 16)
+                    + 100L * instance.getAdapterFieldsCount()
+                    + 200L * instance.getChecksCount();
+        }
+        bytes += node == null ? 0 : node.getSerializedSize();
         for (CheckResult result : checks.values()) {
             bytes += 300 + 3L * result.value.getOutput().length();
         }
@@ -59,6 +80,10 @@ final class InstanceRecords {
             criticalRevision = 0;
             lapsedAtMs = 0;
         }
+        // A check that has expired without a note has no record whose deletion would remove its result.
+        checks.entrySet()
+                .removeIf(check -> !check.getValue().stored
+                        && (value == null || CheckStates.ttlMs(value.getInstance(), check.getKey()) == 0));
         definition = value;
         definitionRecord = record == null ? null : record.withoutValue();
         live = null;
@@ -73,12 +98,43 @@ final class InstanceRecords {
         live = null;
     }
 
-    void check(String name, @Nullable CheckRecord value, long revision, long atMs) {
-        if (value == null) {
-            checks.remove(name);
-        } else {
-            checks.put(name, new CheckResult(value, revision, atMs));
+    /** Takes the record of a check. */
+    void check(String name, CheckRecord value, KeyRecord record) {
+        checks.put(name, new CheckResult(value, record.modRevision(), record.modifiedAtMs(), record.leaseId(), true));
+        live = null;
+    }
+
+    /**
+     * Takes the deletion of a check's record. A command that removes a check writes the instance first, so a check that still has a
+     * TTL here has expired.
+     */
+    void checkDeleted(String name, long revision, long atMs) {
+        CheckResult last = checks.remove(name);
+        InstanceRecord value = definition;
+        if (last != null && value != null && CheckStates.ttlMs(value.getInstance(), name) > 0) {
+            String output = last.value.getOutput();
+            CheckRecord expired = CheckRecord.newBuilder()
+                    .setStatus(HealthStatus.HEALTH_STATUS_CRITICAL)
+                    .setOutput(CheckStates.shortened(
+                            output.isEmpty() ? EXPIRED : EXPIRED + " (last output before timeout follows): " + output))
+                    .setSinceMs(last.value.getStatus() == HealthStatus.HEALTH_STATUS_CRITICAL ? last.sinceMs() : atMs)
+                    .setNeverWell(last.value.getNeverWell())
+                    .build();
+            checks.put(name, new CheckResult(expired, revision, atMs, 0, false));
         }
+        live = null;
+    }
+
+    /** The node that it runs on; null if it is not registered. */
+    @Nullable
+    String host() {
+        InstanceRecord value = definition;
+        return value == null ? null : Instances.host(value.getInstance());
+    }
+
+    /** Takes the state of its node; null if the node has no record. */
+    void node(@Nullable InstanceState state) {
+        node = state;
         live = null;
     }
 
@@ -101,10 +157,7 @@ final class InstanceRecords {
         }
         Instance instance = value.getInstance();
         List<CheckState> states = states(instance, record);
-        HealthStatus status = HealthStatus.HEALTH_STATUS_PASSING;
-        for (CheckState state : states) {
-            status = state.getStatusValue() > status.getNumber() ? state.getStatus() : status;
-        }
+        HealthStatus status = CheckStates.worst(states);
         if (status != HealthStatus.HEALTH_STATUS_CRITICAL) {
             criticalRevision = 0;
         } else if (criticalRevision == 0) {
@@ -122,8 +175,12 @@ final class InstanceRecords {
                 .setFromAddress(value.getFromAddress())
                 .setFromInterface(value.getFromInterface())
                 .build();
-        Map<String, Long> revisions = new HashMap<>();
-        checks.forEach((name, result) -> revisions.put(name, result.revision));
+        Map<String, LiveInstance.StoredCheck> stored = new HashMap<>();
+        checks.forEach((name, result) -> {
+            if (result.stored) {
+                stored.put(name, new LiveInstance.StoredCheck(result.revision, result.leaseId));
+            }
+        });
         boolean lapsed = instance.getTtlMs() > 0 && heartbeat == null;
         LiveInstance made = new LiveInstance(
                 key,
@@ -132,9 +189,25 @@ final class InstanceRecords {
                 heartbeat == null ? 0 : heartbeat.leaseId(),
                 criticalRevision,
                 lapsed && !checks.containsKey(InstanceKey.HEARTBEAT),
-                revisions);
+                stored);
+        made = made.shownAs(onNode(CheckStates.withoutSecrets(state)));
         live = made;
         return made;
+    }
+
+    private InstanceState onNode(InstanceState own) {
+        InstanceState host = node;
+        if (host == null) {
+            return own;
+        }
+        InstanceState.Builder state = own.toBuilder().setNode(host);
+        if (host.getStatusValue() > own.getStatusValue()) {
+            state.setStatus(host.getStatus()).setSinceMs(host.getSinceMs());
+        }
+        if (host.getInstance().getDraining()) {
+            state.setInstance(own.getInstance().toBuilder().setDraining(true));
+        }
+        return state.build();
     }
 
     private List<CheckState> states(Instance instance, KeyRecord record) {
@@ -145,7 +218,13 @@ final class InstanceRecords {
         for (Check check : instance.getChecksList()) {
             CheckResult result = checks.get(check.getName());
             CheckState.Builder state = CheckState.newBuilder().setName(check.getName());
-            if (result == null) {
+            if (result == null && check.getReported().getTtlMs() > 0) {
+                // It expired before this view was loaded.
+                state.setStatus(HealthStatus.HEALTH_STATUS_CRITICAL)
+                        .setOutput(EXPIRED)
+                        .setSinceMs(record.modifiedAtMs())
+                        .setModRevision(record.modRevision());
+            } else if (result == null) {
                 boolean said = check.getInitial() != HealthStatus.HEALTH_STATUS_UNSPECIFIED;
                 HealthStatus initial = said ? check.getInitial() : HealthStatus.HEALTH_STATUS_CRITICAL;
                 state.setStatus(initial)
@@ -156,7 +235,8 @@ final class InstanceRecords {
                 state.setStatus(result.value.getStatus())
                         .setNeverWell(result.value.getNeverWell())
                         .setOutput(result.value.getOutput())
-                        .setSinceMs(result.value.getSinceMs() == 0 ? result.atMs : result.value.getSinceMs());
+                        .setSinceMs(result.sinceMs())
+                        .setModRevision(result.revision);
             }
             states.add(state.build());
         }

@@ -3,23 +3,19 @@ package dev.store.server.discovery;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.api.v1.Check;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.OutlierPolicy;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.ServicePolicy;
+import dev.store.server.records.Instances;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 
 /** Checks what callers say of instances; every error names the field, its value and what was expected. */
 final class InstanceRequests {
-    private static final long CHECK_INTERVAL_MIN = 1_000;
-    private static final long CHECK_INTERVAL_MAX = 3_600_000;
-    private static final long CHECK_TIMEOUT_MIN = 100;
     private static final int PROTOCOL_CHARACTERS = 32;
-    private static final int PATH_CHARACTERS = 1_024;
-    private static final int GRPC_SERVICE_CHARACTERS = 256;
     private static final long EJECTION_MAX = 3_600_000;
     private static final int SHOWN_CHARACTERS = 100;
 
@@ -40,6 +36,19 @@ final class InstanceRequests {
         return name;
     }
 
+    /** The name of a service, or that of the reserved service of node records. */
+    static String service(String field, String name) {
+        return name.equals(Instances.NODES) ? name : name(field, name);
+    }
+
+    /** The id of an instance, or the name of a node or check. */
+    static void id(String field, String id) {
+        if (id.isEmpty() || id.length() > Limits.INSTANCE_ID_CHARACTERS) {
+            throw invalid(field, shown(id), "1 to " + Limits.INSTANCE_ID_CHARACTERS + " characters");
+        }
+        text(field, id, Limits.INSTANCE_ID_CHARACTERS);
+    }
+
     private static boolean isNameCharacter(char c) {
         return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || "._-:@".indexOf(c) >= 0;
     }
@@ -52,9 +61,9 @@ final class InstanceRequests {
 
     /** The name of one instance. */
     static InstanceKey ref(String field, InstanceRef ref) {
-        name(field + ".service", ref.getService());
-        name(field + ".node", ref.getNode());
-        name(field + ".id", ref.getId());
+        service(field + ".service", ref.getService());
+        id(field + ".node", ref.getNode());
+        id(field + ".id", ref.getId());
         registration(field + ".registration", ref.getRegistration());
         return InstanceKey.of(ref);
     }
@@ -67,9 +76,18 @@ final class InstanceRequests {
 
     /** A whole instance. */
     static void instance(Instance instance) {
-        name("instance.service", instance.getService());
-        name("instance.node", instance.getNode());
-        name("instance.id", instance.getId());
+        service("instance.service", instance.getService());
+        id("instance.node", instance.getNode());
+        id("instance.id", instance.getId());
+        text("instance.host", instance.getHost(), Limits.INSTANCE_ID_CHARACTERS);
+        if (Instances.isNode(instance)
+                && !Instances.ref(instance).equals(Instances.nodeRef(Instances.host(instance)))) {
+            throw invalid(
+                    "instance",
+                    shown(instance.getNode() + "/" + instance.getId()),
+                    "for the record of a node, its name in lower case and the id \"node\"");
+        }
+        adapterFields("instance.adapter_fields", instance.getAdapterFieldsMap());
         address(instance.getAddress());
         text("instance.version", instance.getVersion(), Limits.DISCOVERY_NAME_CHARACTERS);
         nameOrEmpty("instance.zone", instance.getZone());
@@ -92,7 +110,7 @@ final class InstanceRequests {
                     1_000,
                     Limits.DEREGISTER_AFTER_MAX.toMillis());
         }
-        checks(instance);
+        CheckRequests.checks(instance);
         int bytes = instance.getSerializedSize();
         if (bytes > Limits.INSTANCE_BYTES) {
             throw new StoreException(
@@ -148,9 +166,9 @@ final class InstanceRequests {
             String tag = instance.getTags(i);
             String field = "instance.tags[" + i + "]";
             if (tag.isEmpty()) {
-                throw invalid(field, "\"\"", "1 to " + Limits.DISCOVERY_NAME_CHARACTERS + " characters");
+                throw invalid(field, "\"\"", "1 to " + Limits.TAG_CHARACTERS + " characters");
             }
-            text(field, tag, Limits.DISCOVERY_NAME_CHARACTERS);
+            text(field, tag, Limits.TAG_CHARACTERS);
             if (!seen.add(tag)) {
                 throw invalid(field, shown(tag), "different from the other tags");
             }
@@ -158,7 +176,7 @@ final class InstanceRequests {
     }
 
     private static void metadata(Instance instance) {
-        between("instance.metadata", instance.getMetadataCount(), 0, Limits.INSTANCE_TAGS);
+        between("instance.metadata", instance.getMetadataCount(), 0, Limits.INSTANCE_METADATA);
         instance.getMetadataMap().forEach((name, value) -> {
             if (name.isEmpty()) {
                 throw invalid("instance.metadata", "an empty name", "names of 1 to 128 characters");
@@ -168,77 +186,10 @@ final class InstanceRequests {
         });
     }
 
-    private static void checks(Instance instance) {
-        between("instance.checks", instance.getChecksCount(), 0, Limits.INSTANCE_CHECKS);
-        Set<String> names = new HashSet<>();
-        for (int i = 0; i < instance.getChecksCount(); i++) {
-            Check check = instance.getChecks(i);
-            String field = "instance.checks[" + i + "]";
-            name(field + ".name", check.getName());
-            if (check.getName().equals(InstanceKey.HEARTBEAT)) {
-                throw invalid(field + ".name", "\"heartbeat\"", "another one, this stands for the sign of life");
-            }
-            if (!names.add(check.getName())) {
-                throw invalid(field + ".name", shown(check.getName()), "different from the other checks");
-            }
-            if (check.getInitialValue() < 0 || check.getInitialValue() > 3) {
-                throw invalid(field + ".initial", "" + check.getInitialValue(), "0 to 3");
-            }
-            check(field, check, instance);
-        }
-    }
-
-    private static void check(String field, Check check, Instance instance) {
-        between(field + ".successes", check.getSuccesses(), 0, 100);
-        between(field + ".failures", check.getFailures(), 0, 100);
-        switch (check.getKindCase()) {
-            case REPORTED -> {
-                if (check.getSuccesses() != 0 || check.getFailures() != 0 || check.getIntervalMs() != 0) {
-                    throw invalid(
-                            field,
-                            shown(check.getName()),
-                            "no successes, failures and interval_ms with `reported`: its owner decides");
-                }
-                return;
-            }
-            case HTTP -> {
-                port(field + ".http.port", check.getHttp().getPort(), instance);
-                path(field + ".http.path", check.getHttp().getPath());
-            }
-            case TCP -> port(field + ".tcp.port", check.getTcp().getPort(), instance);
-            case GRPC -> {
-                port(field + ".grpc.port", check.getGrpc().getPort(), instance);
-                text(field + ".grpc.service", check.getGrpc().getService(), GRPC_SERVICE_CHARACTERS);
-            }
-            case KIND_NOT_SET -> throw invalid(field, "no kind", "reported, http, tcp or grpc");
-        }
-        if (check.getIntervalMs() != 0) {
-            between(field + ".interval_ms", check.getIntervalMs(), CHECK_INTERVAL_MIN, CHECK_INTERVAL_MAX);
-        }
-        if (check.getTimeoutMs() != 0) {
-            between(field + ".timeout_ms", check.getTimeoutMs(), CHECK_TIMEOUT_MIN, ActiveCheck.intervalMs(check));
-        }
-    }
-
-    private static void port(String field, String name, Instance instance) {
-        boolean found = name.isEmpty()
-                ? instance.getPortsCount() > 0
-                : instance.getPortsList().stream()
-                        .anyMatch(port -> port.getName().equals(name));
-        if (!found) {
-            throw invalid(field, shown(name), "the name of a port of the instance, or nothing for its first");
-        }
-    }
-
-    private static void path(String field, String path) {
-        boolean valid = path.length() <= PATH_CHARACTERS && (path.isEmpty() || path.charAt(0) == '/');
-        for (int i = 0; valid && i < path.length(); i++) {
-            valid = path.charAt(i) > ' ' && path.charAt(i) < 0x7f;
-        }
-        if (!valid) {
-            throw invalid(
-                    field, shown(path), "'/' and printable ASCII, at most " + PATH_CHARACTERS + " characters in all");
-        }
+    /** Adapters choose the names, and the size of the instance bounds the values. */
+    static void adapterFields(String field, Map<String, String> fields) {
+        between(field, fields.size(), 0, Limits.INSTANCE_METADATA);
+        fields.keySet().forEach(name -> name(field + " name", name));
     }
 
     /** A policy. */

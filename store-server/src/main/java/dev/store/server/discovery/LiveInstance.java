@@ -5,8 +5,10 @@ import dev.store.api.v1.CheckState;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
+import dev.store.server.records.KnownInstance;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** An instance as it is at some revision. Immutable, and encoded at most once however often it is sent. */
@@ -20,7 +22,8 @@ final class LiveInstance {
     private final long leaseId;
     private final long criticalRevision;
     private final boolean lapseUnnoted;
-    private final Map<String, Long> checkRevisions;
+    private final Map<String, StoredCheck> storedChecks;
+    private final Instance registered;
     private volatile @Nullable ByteString encoded;
 
     /**
@@ -28,9 +31,9 @@ final class LiveInstance {
      *
      * @param registration which process has registered it; empty if it did not say
      * @param leaseId lease of its heartbeat; 0 if it is persistent or has lapsed
-     * @param criticalRevision revision since which it has been critical without interruption; 0 if it is not
+     * @param criticalRevision revision since which its own checks have been critical without interruption; 0 if it is not
      * @param lapseUnnoted whether it has lapsed and no record says since when
-     * @param checkRevisions revision of the record of each check that has one
+     * @param storedChecks the record of each check that has one
      */
     LiveInstance(
             InstanceKey key,
@@ -39,14 +42,42 @@ final class LiveInstance {
             long leaseId,
             long criticalRevision,
             boolean lapseUnnoted,
-            Map<String, Long> checkRevisions) {
+            Map<String, StoredCheck> storedChecks) {
         this.key = key;
         this.registration = registration;
         this.state = state;
         this.leaseId = leaseId;
         this.criticalRevision = criticalRevision;
         this.lapseUnnoted = lapseUnnoted;
-        this.checkRevisions = Map.copyOf(checkRevisions);
+        this.storedChecks = Map.copyOf(storedChecks);
+        this.registered = state.getInstance();
+    }
+
+    private LiveInstance(LiveInstance own, InstanceState shown) {
+        this.key = own.key;
+        this.registration = own.registration;
+        this.state = shown;
+        this.leaseId = own.leaseId;
+        this.criticalRevision = own.criticalRevision;
+        this.lapseUnnoted = own.lapseUnnoted;
+        this.storedChecks = own.storedChecks;
+        this.registered = own.registered;
+    }
+
+    /**
+     * The record of a check's result.
+     *
+     * @param leaseId 0 unless the check has a TTL that has not expired
+     */
+    record StoredCheck(long revision, long leaseId) {}
+
+    /** The same instance, with another state for clients to see. */
+    LiveInstance shownAs(InstanceState shown) {
+        return new LiveInstance(this, shown);
+    }
+
+    KnownInstance known() {
+        return new KnownInstance(registered, state);
     }
 
     InstanceKey key() {
@@ -66,8 +97,9 @@ final class LiveInstance {
         return state;
     }
 
+    /** The instance as it was registered. Clients see the one in {@link #state}. */
     Instance instance() {
-        return state.getInstance();
+        return registered;
     }
 
     HealthStatus status() {
@@ -85,7 +117,7 @@ final class LiveInstance {
                 return true;
             }
         }
-        return false;
+        return state.hasNode() && state.getNode().getChecksList().stream().anyMatch(CheckState::getNeverWell);
     }
 
     boolean draining() {
@@ -114,7 +146,29 @@ final class LiveInstance {
 
     /** Revision of the record of a check; 0 if there is none. */
     long checkRevision(String check) {
-        return checkRevisions.getOrDefault(check, 0L);
+        StoredCheck stored = storedChecks.get(check);
+        return stored == null ? 0 : stored.revision;
+    }
+
+    /** The lease of a check; 0 if it has no TTL or has expired. */
+    long checkLease(String check) {
+        StoredCheck stored = storedChecks.get(check);
+        return stored == null ? 0 : stored.leaseId;
+    }
+
+    /** The leases of its heartbeat and checks. */
+    List<Long> leases() {
+        return Stream.concat(Stream.of(leaseId), storedChecks.values().stream().map(StoredCheck::leaseId))
+                .filter(lease -> lease != 0)
+                .toList();
+    }
+
+    /** The checks whose TTL has expired, and for which no record says so yet. */
+    List<CheckState> unnotedExpiries() {
+        return registered.getChecksList().stream()
+                .filter(check -> check.getReported().getTtlMs() > 0 && !storedChecks.containsKey(check.getName()))
+                .map(check -> CheckStates.find(this, check.getName()))
+                .toList();
     }
 
     /** The encoded {@link InstanceState}. */

@@ -1,5 +1,6 @@
 package dev.store.server.discovery;
 
+import com.google.common.net.HostAndPort;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.HealthStatus;
 import dev.store.server.edge.NameLookups;
@@ -12,11 +13,14 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -25,6 +29,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 /**
  * Looks at instances over the network, once for each call. It connects to nothing but allowed addresses: a name is
@@ -45,6 +50,9 @@ final class Probes {
         }
     }
 
+    private static final int REQUESTS_MAX = 10;
+
+    private final ProbeTls tls = new ProbeTls();
     private final List<AddressRange> allowed;
     private final EventLoopGroup eventLoops;
     private final NameLookups names;
@@ -91,7 +99,7 @@ final class Probes {
 
     private CompletableFuture<Result> connect(ActiveCheck check, InetSocketAddress address) {
         return switch (check.check().getKindCase()) {
-            case HTTP -> http(check, address);
+            case HTTP -> http(check, address.getAddress(), HttpTarget.first(check), 1);
             case GRPC -> grpc(check, address);
             default -> tcp(check, address);
         };
@@ -114,28 +122,69 @@ final class Probes {
 
     private CompletableFuture<Result> tcp(ActiveCheck check, InetSocketAddress address) {
         CompletableFuture<Result> result = new CompletableFuture<>();
-        var unused = open(check, address, new ChannelInboundHandlerAdapter() {}, result)
-                .thenAccept(channel -> result.complete(Result.passing("connected")));
+        var unused = open(
+                        check,
+                        address,
+                        initializer(check, address, check.check().hasTls(), pipeline -> {}),
+                        result)
+                .thenAccept(channel -> {
+                    SslHandler handshake = channel.pipeline().get(SslHandler.class);
+                    if (handshake == null) {
+                        result.complete(Result.passing("connected"));
+                    } else {
+                        var unusedListener = handshake
+                                .handshakeFuture()
+                                .addListener(done -> result.complete(
+                                        done.isSuccess()
+                                                ? Result.passing("connected")
+                                                : Result.critical(String.valueOf(
+                                                        done.cause().getMessage()))));
+                    }
+                });
         return result;
     }
 
-    private CompletableFuture<Result> http(ActiveCheck check, InetSocketAddress address) {
+    /** @param requests how many requests this run of the check has made, including this one */
+    private CompletableFuture<Result> http(ActiveCheck check, InetAddress host, HttpTarget target, int requests) {
         CompletableFuture<Result> result = new CompletableFuture<>();
-        String path = check.check().getHttp().getPath();
-        String name = check.instance().getAddress();
-        String host = (name.indexOf(':') < 0 ? name : "[" + name + "]") + ":" + check.port();
-        HttpProbe probe = new HttpProbe(host, path.isEmpty() ? "/" : path, check.timeoutMs() / 4, result);
-        var unused = open(
-                check,
-                address,
-                new ChannelInitializer<Channel>() {
+        InetSocketAddress address = new InetSocketAddress(host, target.port());
+        HttpProbe probe = new HttpProbe(target.authority(), target.request(), check.timeoutMs() / 4, result);
+        var unused = open(check, address, initializer(check, address, target.tls(), probe::install), result);
+        return result.thenCompose(found -> {
+            HttpProbe.Redirect redirect = probe.redirect();
+            if (redirect == null || !target.request().getFollowRedirects()) {
+                return CompletableFuture.completedFuture(found);
+            }
+            HttpTarget next = target.follow(redirect, check.check().getTls().getServerName());
+            if (next != null && requests < REQUESTS_MAX) {
+                return http(check, host, next, requests + 1);
+            }
+            return CompletableFuture.completedFuture(Result.critical(
+                    next == null
+                            ? "redirect to " + InstanceRequests.shown(redirect.location())
+                                    + " not followed: a check stays on the address of its instance"
+                            : "stopped after " + REQUESTS_MAX + " redirects"));
+        });
+    }
+
+    private ChannelInitializer<Channel> initializer(
+            ActiveCheck check, InetSocketAddress address, boolean secure, Consumer<ChannelPipeline> protocol) {
+        return new ChannelInitializer<>() {
+            @Override
+            protected void initChannel(Channel channel) {
+                if (secure) {
+                    channel.pipeline().addLast(tls.handler(check, channel, address.getPort()));
+                }
+                protocol.accept(channel.pipeline());
+                channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
                     @Override
-                    protected void initChannel(Channel channel) {
-                        probe.install(channel.pipeline());
+                    public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+                        // The result already tells of the failure, so it need not be logged.
+                        var unused = context.close();
                     }
-                },
-                result);
-        return result;
+                });
+            }
+        };
     }
 
     /** Connects, and closes the connection as soon as there is a result, also if it comes by time running out. */
@@ -174,12 +223,18 @@ final class Probes {
 
     private CompletableFuture<Result> grpc(ActiveCheck check, InetSocketAddress address) {
         CompletableFuture<Result> result = new CompletableFuture<>();
-        ManagedChannel channel = NettyChannelBuilder.forAddress(address)
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(address)
                 .eventLoopGroup(eventLoops)
                 .channelType(NioSocketChannel.class)
-                .directExecutor()
-                .usePlaintext()
-                .build();
+                .directExecutor();
+        if (check.check().hasTls()) {
+            builder.sslContext(tls.context(check))
+                    .overrideAuthority(HostAndPort.fromParts(ProbeTls.serverName(check), address.getPort())
+                            .toString());
+        } else {
+            builder.usePlaintext();
+        }
+        ManagedChannel channel = builder.build();
         HealthCheckRequest request = HealthCheckRequest.newBuilder()
                 .setService(check.check().getGrpc().getService())
                 .build();

@@ -1,6 +1,9 @@
 package dev.store.server.discovery;
 
+import dev.store.api.v1.Check;
+import dev.store.api.v1.CheckState;
 import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.MemberRole;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
@@ -33,8 +36,14 @@ final class Reaper {
     private static final int NOTES_PER_COMMAND = 50;
     private static final int UNDER_WAY_MAX = 1_000;
 
-    /** One time without interruption in which an instance was critical. */
-    private record Outage(String namespace, InstanceKey key, long criticalRevision, long modRevision, boolean silent) {}
+    /**
+     * One uninterrupted period in which an instance, or one of its checks, was critical.
+     *
+     * @param check empty for the instance as a whole
+     * @param start tells this period from earlier ones: a revision for the instance, a time for a check
+     */
+    private record Outage(
+            String namespace, InstanceKey key, String check, long start, long instanceRevision, boolean silent) {}
 
     private final Replica replica;
     private final Records records;
@@ -69,7 +78,7 @@ final class Reaper {
         Map<Outage, Long> still = new HashMap<>();
         for (String namespace : view.namespaces()) {
             List<LiveInstance> unnoted = new ArrayList<>();
-            for (ServiceSnapshot service : view.services(namespace).values()) {
+            for (ServiceSnapshot service : view.servicesAndNodes(namespace)) {
                 if (service.summary().getCritical() > 0) {
                     look(namespace, service, now, still, unnoted);
                 }
@@ -85,30 +94,51 @@ final class Reaper {
             if (!live.critical()) {
                 continue;
             }
-            if (live.lapseUnnoted()) {
+            if (live.lapseUnnoted() || !live.unnotedExpiries().isEmpty()) {
                 unnoted.add(live);
             }
-            Outage outage = new Outage(
-                    namespace,
-                    live.key(),
-                    live.criticalRevision(),
-                    live.state().getModRevision(),
-                    !live.instance().hasDeregisterAfterMs() && silent(live));
-            long since = seenNanos.getOrDefault(outage, now);
-            still.put(outage, since);
-            long afterMs = removedAfterMs(live);
-            if (afterMs == 0 || now - since < TimeUnit.MILLISECONDS.toNanos(afterMs + Protection.holdMs(service))) {
-                continue;
-            }
-            if (underWay.size() < UNDER_WAY_MAX
-                    && !underWay.contains(outage)
-                    && budget.take(
-                            namespace + "/" + service.name(),
-                            service.instances().size(),
-                            now)) {
-                remove(outage, live);
+            outages(namespace, live).forEach((outage, afterMs) -> {
+                long since = seenNanos.getOrDefault(outage, now);
+                still.put(outage, since);
+                if (afterMs > 0
+                        && now - since >= TimeUnit.MILLISECONDS.toNanos(afterMs + Protection.holdMs(service))
+                        && underWay.size() < UNDER_WAY_MAX
+                        && !underWay.contains(outage)
+                        && budget.take(
+                                namespace + "/" + service.name(),
+                                service.instances().size(),
+                                now)) {
+                    remove(outage, live);
+                }
+            });
+        }
+    }
+
+    /** The outages of an instance, each with the time after which it removes the instance. Those of its node do not count. */
+    private static Map<Outage, Long> outages(String namespace, LiveInstance live) {
+        Map<Outage, Long> outages = new HashMap<>();
+        InstanceState state = live.state();
+        if (live.criticalRevision() != 0) {
+            boolean silent = !live.instance().hasDeregisterAfterMs() && silent(live);
+            outages.put(
+                    new Outage(namespace, live.key(), "", live.criticalRevision(), state.getModRevision(), silent),
+                    removedAfterMs(live));
+        }
+        for (Check check : live.instance().getChecksList()) {
+            CheckState result = CheckStates.find(live, check.getName());
+            if (check.getDeregisterAfterMs() > 0 && result.getStatus() == HealthStatus.HEALTH_STATUS_CRITICAL) {
+                outages.put(
+                        new Outage(
+                                namespace,
+                                live.key(),
+                                check.getName(),
+                                result.getSinceMs(),
+                                state.getCreateRevision(),
+                                false),
+                        check.getDeregisterAfterMs());
             }
         }
+        return outages;
     }
 
     /** Time after which an instance is removed; 0 for never. */
@@ -128,17 +158,15 @@ final class Reaper {
         InstanceKey key = live.key();
         RecordCommand command = RecordCommand.by(JOB.in(outage.namespace))
                 .whenModifiedAt(key.instanceRecord(), live.state().getModRevision());
-        if (live.ephemeral() && live.leaseId() == 0) {
+        if (outage.check.isEmpty() && silent(live)) {
             command.whenMissing(key.heartbeatRecord());
         } else {
             live.checks().stream()
                     .filter(check -> check.getStatus() == HealthStatus.HEALTH_STATUS_CRITICAL)
                     .forEach(check -> command.whenModifiedAt(
                             key.checkRecord(check.getName()), live.checkRevision(check.getName())));
-            if (live.leaseId() != 0) {
-                command.revoke(live.leaseId());
-            }
         }
+        live.leases().forEach(command::revoke);
         underWay.add(outage);
         var unused = records.commit(Registry.removal(command, key).build()).whenComplete((result, failure) -> {
             underWay.remove(outage);
@@ -152,13 +180,16 @@ final class Reaper {
         });
     }
 
-    /** Writes down since when instances are without sign of life: later nobody could tell. */
+    /** Records when heartbeats and checks expired, which a member that restarts could not tell otherwise. */
     private void note(String namespace, List<LiveInstance> unnoted) {
         List<LiveInstance> batch = new ArrayList<>();
+        int notes = 0;
         for (LiveInstance live : unnoted) {
             if (underWay.size() < UNDER_WAY_MAX && underWay.add(live)) {
                 batch.add(live);
-                if (batch.size() == NOTES_PER_COMMAND) {
+                notes += Math.max(1, live.unnotedExpiries().size());
+                if (notes >= NOTES_PER_COMMAND) {
+                    notes = 0;
                     writeNotes(namespace, batch);
                     batch = new ArrayList<>();
                 }
@@ -173,14 +204,22 @@ final class Reaper {
         RecordCommand command = RecordCommand.by(JOB.in(namespace));
         for (LiveInstance live : batch) {
             InstanceKey key = live.key();
-            command.whenMissing(key.heartbeatRecord())
-                    .whenModifiedAt(key.instanceRecord(), live.state().getModRevision())
-                    .put(
-                            key.checkRecord(InstanceKey.HEARTBEAT),
-                            CheckRecord.newBuilder()
-                                    .setStatus(HealthStatus.HEALTH_STATUS_CRITICAL)
-                                    .setSinceMs(live.checks().get(0).getSinceMs())
-                                    .build());
+            command.whenModifiedAt(key.instanceRecord(), live.state().getModRevision());
+            if (live.lapseUnnoted()) {
+                command.whenMissing(key.heartbeatRecord())
+                        .put(
+                                key.checkRecord(InstanceKey.HEARTBEAT),
+                                CheckRecord.newBuilder()
+                                        .setStatus(HealthStatus.HEALTH_STATUS_CRITICAL)
+                                        .setSinceMs(live.checks().get(0).getSinceMs())
+                                        .build());
+            }
+            for (CheckState expired : live.unnotedExpiries()) {
+                command.whenMissing(key.checkRecord(expired.getName()))
+                        .put(
+                                key.checkRecord(expired.getName()),
+                                CheckStates.next(expired, expired.getStatus(), expired.getOutput()));
+            }
         }
         Set<LiveInstance> noted = new HashSet<>(batch);
         // If one of them has changed, none is noted now; those still due are looked at again in a moment.

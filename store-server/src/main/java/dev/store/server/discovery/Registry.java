@@ -1,5 +1,6 @@
 package dev.store.server.discovery;
 
+import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -7,22 +8,27 @@ import dev.store.api.v1.CheckState;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.ReadOptions;
+import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.UpdateInstanceRequest;
 import dev.store.raft.Caller;
+import dev.store.raft.Replica;
 import dev.store.raft.v1.CheckRecord;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
-import dev.store.raft.v1.HeartbeatRecord;
 import dev.store.raft.v1.InstanceRecord;
+import dev.store.raft.v1.RenewedLease;
 import dev.store.raft.v1.ServiceRecord;
 import dev.store.server.records.RecordCommand;
 import dev.store.server.records.Records;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** What changes services: each change is one command, guarded by what was read where it depends on it. */
@@ -32,11 +38,13 @@ final class Registry {
     /** Detail of the error for a caller whose instance has been registered by another process. */
     private static final String REPLACED = "replaced";
 
+    private final Replica replica;
     private final Records records;
     private final ServiceView view;
     private final OutputRate outputs = new OutputRate(System::nanoTime);
 
-    Registry(Records records, ServiceView view) {
+    Registry(Replica replica, Records records, ServiceView view) {
+        this.replica = replica;
         this.records = records;
         this.view = view;
     }
@@ -56,43 +64,66 @@ final class Registry {
         return records;
     }
 
-    /**
-     * Registers an instance, in place of the one that is there.
-     *
-     * @param registration of whom; empty if the caller did not say
-     */
-    CompletableFuture<CommandResult> register(Caller caller, Instance instance, String registration) {
-        InstanceKey key = InstanceKey.of(instance);
-        LiveInstance before = view.find(caller.namespace(), key);
+    /** Registers an instance in place of the one that is there, and completes with the revision. */
+    CompletableFuture<Long> register(Caller caller, RegisterRequest request) {
+        return register(caller, request, 1);
+    }
+
+    /** The first attempt uses this member's view as it is, so it concludes nothing without a command. */
+    private CompletableFuture<Long> register(Caller caller, RegisterRequest request, int number) {
+        InstanceKey key = InstanceKey.of(request.getInstance());
+        RegisterCommand command = new RegisterCommand(caller, request, view);
         ServiceSnapshot service = view.service(caller.namespace(), key.service());
-        if (before == null && service != null && service.instances().size() >= Limits.SERVICE_INSTANCES) {
+        if (command.addsInstance() && service != null && service.instances().size() >= Limits.SERVICE_INSTANCES) {
             throw new StoreException(
                     ErrorCode.TOO_LARGE,
                     "instances of service " + key.service() + ": "
                             + service.instances().size() + " (expected: at most " + Limits.SERVICE_INSTANCES + ")");
         }
-        RecordCommand command = RecordCommand.by(caller);
-        if (instance.getTtlMs() > 0) {
-            long lease = newLease();
-            command.grant(lease, instance.getTtlMs())
-                    .put(key.heartbeatRecord(), HeartbeatRecord.getDefaultInstance(), lease);
-        } else {
-            command.delete(key.heartbeatRecord());
+        boolean conflict = request.hasIfModRevision() && request.getIfModRevision() != command.presentRevision();
+        if (number == 1 && (conflict || command.changesNothing() || request.getReplacesCount() > 0)) {
+            return registerAgain(caller, request, number);
         }
-        command.delete(key.checkRecord(InstanceKey.HEARTBEAT))
-                .put(key.instanceRecord(), record(caller, instance, registration))
-                .putIfMissing(key.serviceRecord(), ServiceRecord.getDefaultInstance());
-        if (before != null) {
-            if (before.leaseId() != 0) {
-                command.revoke(before.leaseId());
+        if (conflict) {
+            throw new StoreException(
+                    ErrorCode.VERSION_CONFLICT,
+                    "if_mod_revision: " + request.getIfModRevision() + " (expected: the present revision of instance "
+                            + key + "; read it again)");
+        }
+        CompletableFuture<Set<Long>> renewed =
+                command.isConditional() ? renew(caller, command.leases()) : CompletableFuture.completedFuture(Set.of());
+        return renewed.thenCompose(alive -> {
+            if (command.changesNothing()
+                    && (command.heartbeatLease() == 0 || alive.contains(command.heartbeatLease()))) {
+                return CompletableFuture.completedFuture(records.reached());
             }
-            ResultsThatStay.without(before, instance, registration)
-                    .forEach(check -> command.delete(key.checkRecord(check)));
-        }
-        return records.commitAndShow(command.build());
+            return records.commitAndShow(command.build())
+                    .thenCompose(result -> result.getTxn().getSucceeded()
+                            ? CompletableFuture.completedFuture(result.getRevision())
+                            : registerAgain(caller, request, number));
+        });
     }
 
-    private static InstanceRecord record(Caller caller, Instance instance, String registration) {
+    private CompletableFuture<Long> registerAgain(Caller caller, RegisterRequest request, int number) {
+        if (number >= TRIES) {
+            throw contended(InstanceKey.of(request.getInstance()));
+        }
+        return records.fresh(ReadOptions.getDefaultInstance())
+                .thenCompose(revision -> register(caller, request, number + 1));
+    }
+
+    /** Renews leases at the leader, and completes with those that were still alive. */
+    private CompletableFuture<Set<Long>> renew(Caller caller, List<Long> leases) {
+        if (leases.isEmpty()) {
+            return CompletableFuture.completedFuture(Set.of());
+        }
+        return replica.keepAlive(caller.namespace(), leases).thenApply(reply -> reply.getLeasesList().stream()
+                .filter(lease -> lease.getTtlMs() > 0)
+                .map(RenewedLease::getLeaseId)
+                .collect(Collectors.toSet()));
+    }
+
+    static InstanceRecord record(Caller caller, Instance instance, String registration) {
         return InstanceRecord.newBuilder()
                 .setInstance(instance)
                 .setRegistration(registration)
@@ -135,18 +166,21 @@ final class Registry {
 
     private static RecordCommand removal(Caller caller, InstanceKey key, @Nullable LiveInstance live) {
         RecordCommand command = RecordCommand.by(caller);
-        if (live != null && live.leaseId() != 0) {
-            command.revoke(live.leaseId());
+        if (live != null) {
+            live.leases().forEach(command::revoke);
         }
         return removal(command, key);
     }
 
     /** Removes all records of an instance, and leaves a trace of when. */
     static RecordCommand removal(RecordCommand command, InstanceKey key) {
+        return deleteRecords(command, key).touch(key.serviceRecord());
+    }
+
+    static RecordCommand deleteRecords(RecordCommand command, InstanceKey key) {
         return command.delete(key.instanceRecord())
                 .delete(key.heartbeatRecord())
-                .deleteAll(key.checkRecords())
-                .touch(key.serviceRecord());
+                .deleteAll(key.checkRecords());
     }
 
     CompletableFuture<CommandResult> update(Caller caller, InstanceKey key, UpdateInstanceRequest change) {
@@ -185,6 +219,8 @@ final class Registry {
         }
         change.getMetadataRemovedList().forEach(changed::removeMetadata);
         changed.putAllMetadata(change.getMetadataMap());
+        change.getAdapterFieldsRemovedList().forEach(changed::removeAdapterFields);
+        changed.putAllAdapterFields(change.getAdapterFieldsMap());
         if (change.getSetTags()) {
             changed.clearTags().addAllTags(change.getTagsList());
         }
@@ -199,14 +235,17 @@ final class Registry {
      */
     CompletableFuture<Optional<CommandResult>> report(
             Caller caller, InstanceKey key, String registration, CheckResult result) {
-        return attempt(
-                caller,
-                key,
-                live -> {
-                    demand(live, registration);
-                    return command(caller, live, result);
-                },
-                1);
+        LiveInstance known = view.find(caller.namespace(), key);
+        long lease = known == null || !known.isOf(registration) ? 0 : known.checkLease(result.check());
+        return renew(caller, lease == 0 ? List.of() : List.of(lease))
+                .thenCompose(renewed -> attempt(
+                        caller,
+                        key,
+                        live -> {
+                            demand(live, registration);
+                            return command(caller, live, result, renewed.contains(live.checkLease(result.check())));
+                        },
+                        1));
     }
 
     private static void demand(LiveInstance live, String registration) {
@@ -219,7 +258,8 @@ final class Registry {
         }
     }
 
-    private Optional<Command> command(Caller caller, LiveInstance live, CheckResult result) {
+    /** @param renewed whether the lease of the check is known to be alive; if not, a check with a TTL gets a new one */
+    private Optional<Command> command(Caller caller, LiveInstance live, CheckResult result, boolean renewed) {
         String check = result.check();
         if (result.byOwner()) {
             CheckStates.reported(live, check);
@@ -227,7 +267,8 @@ final class Registry {
         CheckState known = CheckStates.find(live, check);
         String output = CheckStates.shortened(result.output());
         long written = live.checkRevision(check);
-        boolean same = written > 0 && known.getStatus() == result.status();
+        long ttlMs = CheckStates.ttlMs(live.instance(), check);
+        boolean same = written > 0 && known.getStatus() == result.status() && (ttlMs == 0 || renewed);
         CheckId id = new CheckId(caller.namespace(), live.key(), check);
         outputs.forget(id);
         if (same && known.getOutput().equals(output)) {
@@ -240,18 +281,24 @@ final class Registry {
             }
             return Optional.empty();
         }
-        CheckRecord value = CheckRecord.newBuilder()
-                .setStatus(result.status())
-                .setOutput(output)
-                .setSinceMs(same ? known.getSinceMs() : 0)
-                .setNeverWell(result.status() == HealthStatus.HEALTH_STATUS_CRITICAL && known.getNeverWell())
-                .build();
-        return Optional.of(RecordCommand.by(caller)
+        CheckRecord value = CheckStates.next(known, result.status(), output);
+        ByteString record = live.key().checkRecord(check);
+        RecordCommand command = RecordCommand.by(caller)
                 // What was found of the instance before must not be said of the one that has taken its place.
                 .whenModifiedAt(live.key().instanceRecord(), live.state().getModRevision())
-                .whenModifiedAt(live.key().checkRecord(check), written)
-                .put(live.key().checkRecord(check), value)
-                .build());
+                .whenModifiedAt(record, written);
+        if (ttlMs == 0) {
+            command.put(record, value);
+        } else if (renewed) {
+            command.putKeepingLease(record, value);
+        } else {
+            long lease = newLease();
+            command.grant(lease, ttlMs).put(record, value, lease);
+            if (live.checkLease(check) != 0) {
+                command.revoke(live.checkLease(check));
+            }
+        }
+        return Optional.of(command.build());
     }
 
     /** Writes outputs that came too soon after others; to be called every second or so. */
@@ -264,7 +311,9 @@ final class Registry {
         var unused = attempt(
                 caller,
                 id.instance(),
-                live -> live.checkRevision(id.check()) == written ? command(caller, live, result) : Optional.empty(),
+                live -> live.checkRevision(id.check()) == written
+                        ? command(caller, live, result, true)
+                        : Optional.empty(),
                 1);
     }
 
@@ -323,10 +372,7 @@ final class Registry {
                 return CompletableFuture.completedFuture(Optional.of(result));
             }
             if (number >= TRIES) {
-                return CompletableFuture.failedFuture(new StoreException(
-                        ErrorCode.OVERLOADED,
-                        "instance " + key + " changed " + TRIES
-                                + " times while it was to be changed (expected: fewer writers)"));
+                return CompletableFuture.failedFuture(contended(key));
             }
             return again(caller, key, build, number);
         });
@@ -336,6 +382,13 @@ final class Registry {
             Caller caller, InstanceKey key, Function<LiveInstance, Optional<Command>> build, int number) {
         return records.fresh(ReadOptions.getDefaultInstance())
                 .thenCompose(revision -> attempt(caller, key, build, number + 1));
+    }
+
+    private static StoreException contended(InstanceKey key) {
+        return new StoreException(
+                ErrorCode.OVERLOADED,
+                "instance " + key + " changed " + TRIES
+                        + " times while it was to be changed (expected: fewer writers)");
     }
 
     static StoreException unknown(InstanceKey key) {

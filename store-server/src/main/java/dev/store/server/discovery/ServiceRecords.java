@@ -8,9 +8,11 @@ import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.CheckRecord;
 import dev.store.raft.v1.InstanceRecord;
 import dev.store.raft.v1.ServiceRecord;
+import dev.store.server.records.Instances;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -69,11 +71,11 @@ final class ServiceRecords {
                 case HEARTBEAT -> of.heartbeat(current, atMs);
                 default -> {
                     String check = RecordKey.parts(key, 4).get(3);
-                    of.check(
-                            check,
-                            current == null ? null : CheckRecord.parseFrom(current.value()),
-                            revision,
-                            current == null ? atMs : current.modifiedAtMs());
+                    if (current == null) {
+                        of.checkDeleted(check, revision, atMs);
+                    } else {
+                        of.check(check, CheckRecord.parseFrom(current.value()), current);
+                    }
                 }
             }
             if (of.isEmpty()) {
@@ -84,6 +86,34 @@ final class ServiceRecords {
             }
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("record of service " + name + " cannot be read: " + kind, e);
+        }
+    }
+
+    /** The instances that have a record of any kind. */
+    Set<InstanceKey> keys() {
+        return instances.keySet();
+    }
+
+    /**
+     * Gives an instance the present state of its node.
+     *
+     * @param nodes the records of all nodes; null if there are none
+     * @param revision of the change that makes this necessary
+     */
+    void attachNode(InstanceKey key, @Nullable ServiceSnapshot nodes, long revision) {
+        InstanceRecords records = instances.get(key);
+        String host = records == null ? null : records.host();
+        if (records == null || host == null) {
+            return;
+        }
+        LiveInstance node = nodes == null ? null : nodes.find(InstanceKey.of(Instances.nodeRef(host)));
+        instanceBytes -= records.sizeBytes();
+        records.node(node == null ? null : node.state());
+        instanceBytes += records.sizeBytes();
+        lastChange = Math.max(lastChange, revision);
+        if (node != null) {
+            lastChange = Math.max(lastChange, node.state().getModRevision());
+            node.checks().forEach(check -> lastChange = Math.max(lastChange, check.getModRevision()));
         }
     }
 

@@ -7,13 +7,17 @@ import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.server.metrics.Figures;
+import dev.store.server.records.Instances;
 import dev.store.server.records.KnownServices;
 import dev.store.server.records.RecordChange;
 import dev.store.server.records.RecordView;
 import dev.store.server.records.ViewMemory;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -21,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +45,35 @@ final class ServiceView implements RecordView {
     private long heldBytes;
     private Map<String, Map<String, ServiceRecords>> records = new HashMap<>();
     private Map<String, Map<String, ServiceRecords>> loading = new HashMap<>();
-    private volatile Map<String, ConcurrentSkipListMap<String, ServiceSnapshot>> published = new ConcurrentHashMap<>();
+    private volatile Map<String, Published> published = new ConcurrentHashMap<>();
+
+    /** The snapshots of one namespace. That of the node records is kept apart, so that no list of services has it. */
+    private static final class Published {
+        private final ConcurrentSkipListMap<String, ServiceSnapshot> services = new ConcurrentSkipListMap<>();
+        private final InstanceIndex index = new InstanceIndex();
+        private volatile @Nullable ServiceSnapshot nodes;
+
+        @Nullable
+        ServiceSnapshot get(String name) {
+            return name.equals(Instances.NODES) ? nodes : services.get(name);
+        }
+
+        /** @param redefined the instances of the service whose definition has changed */
+        void set(String name, @Nullable ServiceSnapshot snapshot, Set<InstanceKey> redefined) {
+            ServiceSnapshot before = get(name);
+            if (name.equals(Instances.NODES)) {
+                nodes = snapshot;
+            } else if (snapshot == null) {
+                services.remove(name);
+            } else {
+                services.put(name, snapshot);
+            }
+            index.service(name, snapshot != null);
+            for (InstanceKey key : redefined) {
+                index.replace(before == null ? null : before.find(key), snapshot == null ? null : snapshot.find(key));
+            }
+        }
+    }
 
     ServiceView(KnownServices.Changes first) {
         listeners.add(first);
@@ -54,7 +87,7 @@ final class ServiceView implements RecordView {
     /** A service as it is; null if it is not known. */
     @Nullable
     ServiceSnapshot service(String namespace, String service) {
-        Map<String, ServiceSnapshot> services = published.get(namespace);
+        Published services = published.get(namespace);
         return services == null ? null : services.get(service);
     }
 
@@ -67,8 +100,37 @@ final class ServiceView implements RecordView {
 
     /** All services of a namespace in order of name; changes while it is looked at. */
     NavigableMap<String, ServiceSnapshot> services(String namespace) {
-        ConcurrentSkipListMap<String, ServiceSnapshot> services = published.get(namespace);
-        return services == null ? new ConcurrentSkipListMap<>() : services;
+        Published shown = published.get(namespace);
+        return shown == null ? new ConcurrentSkipListMap<>() : shown.services;
+    }
+
+    /** All services of a namespace, and the records of its nodes. */
+    Iterable<ServiceSnapshot> servicesAndNodes(String namespace) {
+        return () -> Stream.concat(
+                        services(namespace).values().stream(), Stream.ofNullable(service(namespace, Instances.NODES)))
+                .iterator();
+    }
+
+    /** The instances that the index has under a name. */
+    List<LiveInstance> find(String namespace, InstanceIndex.By by, String name) {
+        Published shown = published.get(namespace);
+        return shown == null
+                ? List.of()
+                : shown.index.find(by, name).stream()
+                        .flatMap(key -> Stream.ofNullable(find(namespace, key)))
+                        .toList();
+    }
+
+    /** The names of the known services that equal this name if letter case is ignored. */
+    List<String> spellings(String namespace, String service) {
+        Published shown = published.get(namespace);
+        return shown == null
+                ? List.of()
+                : shown.index
+                        .spellings(service)
+                        .filter(shown.services::containsKey)
+                        .sorted()
+                        .toList();
     }
 
     /** Names of the namespaces that have services. */
@@ -81,8 +143,8 @@ final class ServiceView implements RecordView {
         long services = 0;
         long protectedOnes = 0;
         long[] instances = new long[4];
-        for (ConcurrentSkipListMap<String, ServiceSnapshot> each : published.values()) {
-            for (ServiceSnapshot service : each.values()) {
+        for (Published each : published.values()) {
+            for (ServiceSnapshot service : each.services.values()) {
                 ServiceSummary summary = service.summary();
                 services++;
                 protectedOnes += summary.getProtected() ? 1 : 0;
@@ -144,54 +206,84 @@ final class ServiceView implements RecordView {
         records = loading;
         loading = new HashMap<>();
         heldBytes = 0;
-        records.values().forEach(services -> services.values().forEach(service -> {
-            service.loaded();
-            heldBytes += service.sizeBytes();
-        }));
-        memory.holds(heldBytes);
-        Map<String, ConcurrentSkipListMap<String, ServiceSnapshot>> fresh = new ConcurrentHashMap<>();
+        Map<String, Published> fresh = new ConcurrentHashMap<>();
         records.forEach((namespace, services) -> {
-            ConcurrentSkipListMap<String, ServiceSnapshot> snapshots = new ConcurrentSkipListMap<>();
-            services.forEach((name, service) -> {
-                ServiceSnapshot snapshot = service.snapshot(revision);
-                if (snapshot != null) {
-                    snapshots.put(name, snapshot);
-                }
-            });
-            fresh.put(namespace, snapshots);
+            Published shown = new Published();
+            // Nodes come first, because instances take their state.
+            services.values().stream()
+                    .sorted(Comparator.comparing(service -> !service.name().equals(Instances.NODES)))
+                    .forEach(service -> {
+                        service.loaded();
+                        if (shown.nodes != null) {
+                            service.keys().forEach(key -> service.attachNode(key, shown.nodes, 0));
+                        }
+                        heldBytes += service.sizeBytes();
+                        shown.set(service.name(), service.snapshot(revision), service.keys());
+                    });
+            fresh.put(namespace, shown);
         });
+        memory.holds(heldBytes);
         published = fresh;
         listeners.forEach(KnownServices.Changes::replaced);
     }
 
     @Override
     public void apply(long revision, List<RecordChange> changes) {
-        Map<String, Set<String>> changed = new HashMap<>();
+        Map<String, List<RecordChange>> byNamespace = new HashMap<>();
         for (RecordChange change : changes) {
             ServiceRecords service = records(records, change.namespace(), change.key());
             heldBytes -= service.sizeBytes();
             service.take(change.kind(), change.key(), change.current(), revision, change.atMs());
             heldBytes += service.sizeBytes();
-            changed.computeIfAbsent(change.namespace(), name -> new LinkedHashSet<>())
-                    .add(service.name());
+            byNamespace
+                    .computeIfAbsent(change.namespace(), name -> new ArrayList<>())
+                    .add(change);
         }
-        changed.forEach((namespace, services) -> {
-            services.forEach(service -> publish(namespace, service, revision));
-            memory.holds(heldBytes);
-            listeners.forEach(listener -> listener.changed(namespace, services));
-        });
+        byNamespace.forEach((namespace, some) -> publish(namespace, some, revision));
     }
 
-    private void publish(String namespace, String name, long revision) {
+    private void publish(String namespace, List<RecordChange> changes, long revision) {
+        Published shown = published.computeIfAbsent(namespace, key -> new Published());
+        // Each changed service, with those of its instances whose definition or node has changed.
+        Map<String, Set<InstanceKey>> changed = new LinkedHashMap<>();
+        for (RecordChange change : changes) {
+            String service = RecordKey.parts(change.key(), 1).get(0);
+            Set<InstanceKey> keys = changed.computeIfAbsent(service, name -> new HashSet<>());
+            if (change.kind() == RecordKind.INSTANCE
+                    || (change.kind() != RecordKind.SERVICE && service.equals(Instances.NODES))) {
+                keys.add(InstanceKey.of(change.key()));
+            }
+        }
+        Set<InstanceKey> nodes = changed.get(Instances.NODES);
+        if (nodes != null) {
+            publish(namespace, shown, Instances.NODES, nodes, revision);
+            for (InstanceKey node : nodes) {
+                for (InstanceKey key : shown.index.find(InstanceIndex.By.HOST, node.node())) {
+                    changed.computeIfAbsent(key.service(), name -> new HashSet<>())
+                            .add(key);
+                }
+            }
+        }
+        changed.forEach((service, keys) -> {
+            if (!service.equals(Instances.NODES)) {
+                publish(namespace, shown, service, keys, revision);
+            }
+        });
+        memory.holds(heldBytes);
+        listeners.forEach(listener -> listener.changed(namespace, changed.keySet()));
+    }
+
+    private void publish(String namespace, Published shown, String name, Set<InstanceKey> keys, long revision) {
         Map<String, ServiceRecords> services = records.getOrDefault(namespace, Map.of());
         ServiceRecords service = services.get(name);
+        if (service != null && !name.equals(Instances.NODES)) {
+            heldBytes -= service.sizeBytes();
+            keys.forEach(key -> service.attachNode(key, shown.nodes, revision));
+            heldBytes += service.sizeBytes();
+        }
         ServiceSnapshot snapshot = service == null ? null : service.snapshot(revision);
-        ConcurrentSkipListMap<String, ServiceSnapshot> snapshots =
-                published.computeIfAbsent(namespace, key -> new ConcurrentSkipListMap<>());
-        if (snapshot != null) {
-            snapshots.put(name, snapshot);
-        } else {
-            snapshots.remove(name);
+        shown.set(name, snapshot, keys);
+        if (snapshot == null) {
             services.remove(name);
             heldBytes -= service == null ? 0 : service.sizeBytes();
         }

@@ -6,6 +6,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.WatchServicesResponse;
 import dev.store.server.edge.AnswerStream;
 import dev.store.server.edge.Unread;
+import dev.store.server.records.Instances;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -69,6 +70,9 @@ final class ServiceWatch extends AnswerStream<ByteString> {
     }
 
     void changed(String service) {
+        if (wanted.service() == null && service.equals(Instances.NODES)) {
+            return;
+        }
         changed.add(service);
         if (unread.isTooLong()) {
             fail(Unread.refusal("watch of services", "watch again from the last revision"));

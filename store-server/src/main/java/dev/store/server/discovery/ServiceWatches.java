@@ -80,7 +80,7 @@ final class ServiceWatches implements KnownServices.Changes {
         Requests.revision("at_least_revision", request.getAtLeastRevision());
         String service = null;
         switch (request.getScopeCase()) {
-            case SERVICE -> service = InstanceRequests.name("service", request.getService());
+            case SERVICE -> service = InstanceRequests.service("service", request.getService());
             case ALL_INSTANCES, NAMES -> {}
             case SCOPE_NOT_SET ->
                 throw InstanceRequests.invalid("scope", "not set", "one of service, all_instances, names");

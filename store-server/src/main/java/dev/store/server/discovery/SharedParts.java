@@ -28,6 +28,8 @@ final class SharedParts {
                 .setVersion(one(read.getVersion()))
                 .setZone(one(read.getZone()))
                 .setRegion(one(read.getRegion()))
+                .setHost(one(read.getHost()))
+                .clearAdapterFields()
                 .clearTags()
                 .clearMetadata();
         for (int i = 0; i < read.getPortsCount(); i++) {
@@ -38,6 +40,7 @@ final class SharedParts {
         }
         read.getTagsList().forEach(tag -> instance.addTags(one(tag)));
         read.getMetadataMap().forEach((name, value) -> instance.putMetadata(one(name), one(value)));
+        read.getAdapterFieldsMap().forEach((name, value) -> instance.putAdapterFields(one(name), one(value)));
         return record.toBuilder()
                 .setInstance(instance)
                 .setFromAddress(one(record.getFromAddress()))

@@ -7,6 +7,7 @@ import dev.store.api.v1.HealthStatus;
 final class Thresholds {
     private final int neededSuccesses;
     private final int neededFailures;
+    private final int warningFailures;
     private HealthStatus status;
     private int successes;
     private int failures;
@@ -14,6 +15,7 @@ final class Thresholds {
     Thresholds(Check check, HealthStatus present) {
         neededSuccesses = Math.max(1, check.getSuccesses());
         neededFailures = Math.max(1, check.getFailures());
+        warningFailures = check.getWarningFailures();
         status = present;
     }
 
@@ -25,6 +27,8 @@ final class Thresholds {
                 || failures >= neededFailures
                 || result == HealthStatus.HEALTH_STATUS_WARNING) {
             status = result;
+        } else if (warningFailures > 0 && failures >= warningFailures) {
+            status = HealthStatus.HEALTH_STATUS_WARNING;
         }
         return status;
     }

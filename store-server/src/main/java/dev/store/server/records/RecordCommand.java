@@ -125,6 +125,16 @@ public final class RecordCommand {
         return this;
     }
 
+    /** Replaces the value of an existing record, which stays attached to its lease. */
+    public RecordCommand putKeepingLease(ByteString key, MessageLite value) {
+        txn.addThen(TxnOp.newBuilder()
+                .setPut(Put.newBuilder()
+                        .setKey(key)
+                        .setValue(value.toByteString())
+                        .setKeepLease(true)));
+        return this;
+    }
+
     /** Puts a record unless it exists. */
     public RecordCommand putIfMissing(ByteString key, MessageLite value) {
         txn.addThen(TxnOp.newBuilder()

@@ -26,22 +26,24 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Whatever is wrong with a request is named with its value. */
 class DiscoveryBadInputTest {
     static Stream<Arguments> instances() {
-        String long129 = "x".repeat(129);
         return Stream.of(
                 wrong(good().setService(""), "instance.service: \"\""),
                 wrong(good().setService("a/b"), "instance.service: \"a/b\""),
                 wrong(good().setService("a\nb"), "instance.service: \"a?b\""),
                 wrong(good().setService("a\0b"), "instance.service: \"a?b\""),
-                wrong(good().setNode("käse"), "instance.node: \"käse\""),
-                wrong(good().setId(long129), "1 to 128 characters"),
+                wrong(good().setNode("a\tb"), "instance.node: \"a?b\""),
+                wrong(good().setId("x".repeat(513)), "1 to 512 characters"),
+                wrong(good().setId("a\0b"), "instance.id: \"a?b\""),
+                wrong(good().setService("/nodes"), "for the record of a node"),
+                wrong(good().putAdapterFields("a b", ""), "instance.adapter_fields name"),
                 wrong(good().setAddress(""), "instance.address: \"\""),
                 wrong(good().setAddress("http://x/"), "instance.address: \"http://x/\""),
                 wrong(good().setAddress("x".repeat(254)), "1 to 253 characters"),
                 wrong(good().setVersion("1\t2"), "instance.version: \"1?2\""),
                 wrong(good().setZone("a b"), "instance.zone: \"a b\""),
                 wrong(good().setRegion("a b"), "instance.region: \"a b\""),
-                wrong(good().setWeight(-1), "instance.weight: -1 (expected: 0 to 10000)"),
-                wrong(good().setWeight(10_001), "instance.weight: 10001"),
+                wrong(good().setWeight(-1), "instance.weight: -1 (expected: 0 to 6553500)"),
+                wrong(good().setWeight(6_553_501), "instance.weight: 6553501"),
                 wrong(good().addPorts(port("x", 0)), "instance.ports[1].number: 0 (expected: 1 to 65535)"),
                 wrong(good().addPorts(port("x", 65_536)), "instance.ports[1].number: 65536"),
                 wrong(good().addPorts(port("http", 1)), "instance.ports[1].name: \"http\" (expected: different"),
@@ -50,10 +52,10 @@ class DiscoveryBadInputTest {
                         "instance.ports[1].protocol: \"HTTP\""),
                 wrong(good().addTags(""), "instance.tags[0]: \"\""),
                 wrong(good().addTags("a").addTags("a"), "instance.tags[1]: \"a\" (expected: different"),
-                wrong(good().addTags(long129), "at most 128 characters"),
+                wrong(good().addTags("x".repeat(4_097)), "at most 4096 characters"),
                 wrong(good().putMetadata("", "v"), "instance.metadata: an empty name"),
                 wrong(good().putMetadata("k", "v\u0007"), "instance.metadata[\"k\"]: \"v?\""),
-                wrong(good().putMetadata("k", "v".repeat(1_025)), "at most 1024 characters"),
+                wrong(good().putMetadata("k", "v".repeat(4_097)), "at most 4096 characters"),
                 wrong(good().setTtlMs(999), "instance.ttl_ms: 999 (expected: 1000 to 86400000)"),
                 wrong(good().setTtlMs(-1), "instance.ttl_ms: -1"),
                 wrong(good().setDeregisterAfterMs(1), "instance.deregister_after_ms: 1"),
@@ -70,8 +72,8 @@ class DiscoveryBadInputTest {
                         good().addChecks(http("", "/").toBuilder().setIntervalMs(999)),
                         "instance.checks[0].interval_ms: 999"),
                 wrong(
-                        good().addChecks(http("", "/").toBuilder().setTimeoutMs(10_001)),
-                        "instance.checks[0].timeout_ms: 10001 (expected: 100 to 10000)"));
+                        good().addChecks(http("", "/").toBuilder().setTimeoutMs(3_600_001)),
+                        "instance.checks[0].timeout_ms: 3600001 (expected: 100 to 3600000)"));
     }
 
     @ParameterizedTest
@@ -86,14 +88,14 @@ class DiscoveryBadInputTest {
     @Test
     void instanceThatIsTooLargeInAllIsRefused() {
         Instance.Builder large = good();
-        for (int i = 0; i < 20; i++) {
+        for (int i = 0; i < 70; i++) {
             large.putMetadata("k" + i, "v".repeat(1_000));
         }
 
         assertThatThrownBy(() -> InstanceRequests.instance(large.build()))
                 .isInstanceOfSatisfying(
                         StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.TOO_LARGE))
-                .hasMessageContaining("expected: at most 16384");
+                .hasMessageContaining("expected: at most 65536");
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.store.server.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.HttpCheck;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -17,7 +18,7 @@ class HttpProbeTest {
     private final EmbeddedChannel channel = new EmbeddedChannel();
 
     private void answer(String text) {
-        new HttpProbe("[::1]:80", "/", 500, result).install(channel.pipeline());
+        new HttpProbe("[::1]:80", HttpCheck.getDefaultInstance(), 500, result).install(channel.pipeline());
         channel.pipeline().fireChannelActive();
         ByteBuf request = channel.readOutbound();
         assertThat(request.toString(StandardCharsets.US_ASCII)).contains("host: [::1]:80\r\n");

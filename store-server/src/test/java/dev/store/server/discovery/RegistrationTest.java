@@ -303,7 +303,7 @@ class RegistrationTest {
         String service = service(test);
         DiscoveryCalls.register(member, persistent(service, "h", "1"));
         assertThatThrownBy(() -> store.services().weight(service, "h", "1", 0).join())
-                .hasMessageContaining("weight: 0 (expected: 1 to 10000; drain keeps callers away)");
+                .hasMessageContaining("weight: 0 (expected: 1 to 6553500; drain keeps callers away)");
     }
 
     @Test
