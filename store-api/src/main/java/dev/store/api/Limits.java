@@ -64,8 +64,8 @@ public final class Limits {
     /** Most leases in one keepalive message. */
     public static final int KEEPALIVE_LEASES = 10_000;
 
-    /** Most watches on one stream. */
-    public static final int WATCHES_PER_STREAM = 1_000;
+    /** Most watches on one stream. etcd's Go client puts all its watches on one. */
+    public static final int WATCHES_PER_STREAM = 100_000;
 
     /** Most watches on one member. */
     public static final int WATCHES_PER_MEMBER = 100_000;
@@ -293,8 +293,11 @@ public final class Limits {
     /** Most tokens of services of a cluster. */
     public static final int TOKENS = 10_000;
 
-    /** Most logins of a user that live at the same time. */
+    /** Most live logins of a user from one interface and IP address. */
     public static final int LOGINS_PER_USER = 100;
+
+    /** Most live logins of a user from all addresses, while the cluster has fewer than half of {@link #LOGINS}. */
+    public static final int LOGINS_PER_FLEET = 10_000;
 
     /** Most logins of a cluster that live at the same time. */
     public static final int LOGINS = 100_000;

@@ -69,9 +69,18 @@ final class ProcessLog {
         public void publish(LogRecord line) {
             String logger = line.getLoggerName();
             LoggerFactory.getLogger(logger == null || logger.isEmpty() ? "java" : logger)
-                    .atLevel(level(line.getLevel().intValue()))
+                    .atLevel(
+                            isWriteToClosedStream(line)
+                                    ? Level.DEBUG
+                                    : level(line.getLevel().intValue()))
                     .setCause(line.getThrown())
                     .log(formatter.formatMessage(line));
+        }
+
+        /** gRPC warns with a stack trace when a client cancels a call whose response is still queued, which is routine. */
+        private static boolean isWriteToClosedStream(LogRecord line) {
+            Throwable cause = line.getThrown();
+            return cause != null && "Stream closed before write could take place".equals(cause.getMessage());
         }
 
         private static Level level(int value) {

@@ -7,6 +7,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -39,6 +41,13 @@ class ProcessLogTest {
             ProcessLog.open("info", error -> {});
 
             java.util.logging.Logger.getLogger("io.grpc.some.Part").warning("of the library");
+
+            java.util.logging.Logger.getLogger("io.grpc.some.Part")
+                    .log(
+                            java.util.logging.Level.WARNING,
+                            "Stream Error",
+                            Http2Exception.streamError(
+                                    3, Http2Error.STREAM_CLOSED, "Stream closed before write could take place"));
 
             assertThat(lines.list).singleElement().satisfies(line -> {
                 assertThat(line.getFormattedMessage()).isEqualTo("of the library");

@@ -1,6 +1,5 @@
 package dev.store.api.client;
 
-import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
@@ -19,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Everything here happens within one synchronization context: no locks, no blocking, no listener is called.
  */
 final class WatchStreams {
+    /** Older servers accept no more, and the watches of one stream share one member and one flow-control window. */
+    private static final int WATCHES_PER_STREAM = 1_000;
+
     private static final Backoff BACKOFF = new Backoff(50_000_000L, 2_000_000_000L);
     /** A listener may hold up its neighbours this long. */
     private static final long PATIENCE_NANOS = 500_000_000L;
@@ -85,7 +87,7 @@ final class WatchStreams {
 
     private WatchStream sharedStream() {
         for (WatchStream stream : shared) {
-            if (!stream.closed() && !stream.full() && stream.size() < Limits.WATCHES_PER_STREAM) {
+            if (!stream.closed() && !stream.full() && stream.size() < WATCHES_PER_STREAM) {
                 return stream;
             }
         }

@@ -1,6 +1,7 @@
 package dev.store.raft.access;
 
 import com.google.protobuf.ByteString;
+import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,14 @@ public final class Credentials {
     public long lastUsedMs(long id) {
         Entry found = all.get(id);
         return found == null ? 0 : found.lastUsedMs.get();
+    }
+
+    /** The credentials whose {@link #lastUsedMs} is not before a time. Apply must never call this. */
+    public List<Credential> usedSince(long sinceMs) {
+        return all.values().stream()
+                .filter(entry -> entry.lastUsedMs.get() >= sinceMs)
+                .map(Entry::credential)
+                .toList();
     }
 
     /** The number of credentials. */

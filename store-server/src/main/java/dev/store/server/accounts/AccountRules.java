@@ -57,12 +57,15 @@ public final class AccountRules {
 
     /** A new password. */
     public static String password(String password) {
+        return password(password, Limits.PASSWORD_BYTES_MIN);
+    }
+
+    /** A new password, for a protocol that has its own minimum length. */
+    public static String password(String password, int minBytes) {
         int bytes = password.getBytes(java.nio.charset.StandardCharsets.UTF_8).length;
-        if (bytes < Limits.PASSWORD_BYTES_MIN || bytes > Limits.PASSWORD_BYTES_MAX) {
+        if (bytes < minBytes || bytes > Limits.PASSWORD_BYTES_MAX) {
             throw invalid(
-                    "password",
-                    bytes + " bytes",
-                    Limits.PASSWORD_BYTES_MIN + " to " + Limits.PASSWORD_BYTES_MAX + " bytes of UTF-8");
+                    "password", bytes + " bytes", minBytes + " to " + Limits.PASSWORD_BYTES_MAX + " bytes of UTF-8");
         }
         return password;
     }

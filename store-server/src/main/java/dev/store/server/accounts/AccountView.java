@@ -88,6 +88,15 @@ public class AccountView {
         return scan(RecordKey.of(RecordKind.LOGIN, user), AccessLoginRecord.parser());
     }
 
+    /** A login by the id of its credential; null if there is none. */
+    @Nullable
+    AccessLoginRecord login(String user, long id) {
+        KeyRecord found = find(Logins.key(user, id));
+        return found == null
+                ? null
+                : Stored.of(user, found, AccessLoginRecord.parser()).content();
+    }
+
     @Nullable
     KeyRecord find(ByteString key) {
         return view.get(SCOPE.key(key), 0).orElse(null);

@@ -40,12 +40,16 @@ public final class Accounts {
     private final Records records;
     private final Passwords passwords = new Passwords();
     private final Logins logins;
+    private final SharedLogins sharedLogins;
+    private final LoginRenewal renewal;
 
     public Accounts(Replica replica, Reads reads, Records records) {
         this.replica = replica;
         this.reads = reads;
         this.records = records;
         this.logins = new Logins(this, replica);
+        this.sharedLogins = new SharedLogins(logins, replica, System::currentTimeMillis);
+        this.renewal = new LoginRenewal(this, replica, System::currentTimeMillis);
     }
 
     /** Checks passwords. */
@@ -56,6 +60,16 @@ public final class Accounts {
     /** Exchanges passwords for tokens. */
     public Logins logins() {
         return logins;
+    }
+
+    /** Exchanges the passwords of etcd's clients for tokens. */
+    public SharedLogins sharedLogins() {
+        return sharedLogins;
+    }
+
+    /** Keeps those tokens valid while they are in use. */
+    public LoginRenewal renewal() {
+        return renewal;
     }
 
     /** Answers from users, roles and tokens as all members know them. */

@@ -7,6 +7,7 @@ import dev.store.api.error.StoreException;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.raft.access.Credential;
+import dev.store.raft.access.Credentials;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.AccessLoginRecord;
@@ -22,7 +23,7 @@ public final class Logins {
     public static final Duration DEFAULT_LIFE = Duration.ofHours(12);
 
     /** Nobody needs a right to log in, so the member writes it down. */
-    private static final Caller JOB = Caller.job("login");
+    static final Caller JOB = Caller.job("login");
 
     private final Accounts accounts;
     private final Replica replica;
@@ -87,23 +88,23 @@ public final class Logins {
     }
 
     /** Gives the hash of the password, if it is the right one. */
-    private CompletableFuture<String> proved(String address, String user, String password) {
+    CompletableFuture<String> proved(String address, String user, String password) {
         if (user.length() > Limits.USER_NAME_CHARACTERS || password.length() > Limits.PASSWORD_BYTES_MAX) {
             // Nobody has them; and what is remembered of who tries must be small.
             throw wrong();
         }
         pace.begin(user, address);
         Steps steps = new Steps();
-        return accounts.read(view -> passwordHash(view, user))
-                .thenCompose(
-                        stored -> accounts.passwords().isRight(password, stored).thenCompose(steps.then(right -> {
-                            if (!right) {
-                                pace.wrong(user, address);
-                                throw wrong();
-                            }
-                            pace.right(user, address);
-                            return CompletableFuture.completedFuture(stored);
-                        })));
+        return accounts.read(view -> passwordHash(view, user)).thenCompose(stored -> accounts.passwords()
+                .isRight(user, password, stored)
+                .thenCompose(steps.then(right -> {
+                    if (!right) {
+                        pace.wrong(user, address);
+                        throw wrong();
+                    }
+                    pace.right(user, address);
+                    return CompletableFuture.completedFuture(stored);
+                })));
     }
 
     /** Ends the login that a caller has proved itself with; nothing happens if it came by something else. */
@@ -115,17 +116,12 @@ public final class Logins {
         });
     }
 
-    private CompletableFuture<Login> record(String user, String stored, long lifeMs, String origin) {
-        if (replica.access().credentials().size() >= Limits.LOGINS + Limits.TOKENS) {
-            throw new StoreException(
-                    ErrorCode.OVERLOADED,
-                    "logins: " + Limits.LOGINS + " live (expected: fewer; log out, or wait until some expire)");
-        }
+    CompletableFuture<Login> record(String user, String stored, long lifeMs, String origin) {
         String token = Secret.ofLogin();
         Credential credential = new Credential(user, Gate.hash(token), System.currentTimeMillis() + lifeMs);
         return accounts.change(JOB, draft -> {
                     demandUnchanged(draft, user, stored);
-                    makeRoom(draft, user);
+                    makeRoom(draft, user, origin);
                     draft.put(
                             key(user, credential.id()),
                             AccessLoginRecord.newBuilder()
@@ -137,9 +133,17 @@ public final class Logins {
                 .thenApply(changed -> new Login(changed.revision(), token, credential.expiresAtMs()));
     }
 
-    private void makeRoom(AccountDraft draft, String user) {
-        LoginEviction.choose(draft.logins(user), replica.access().credentials()::lastUsedMs, System.currentTimeMillis())
-                .forEach(id -> draft.delete(key(user, id)));
+    private void makeRoom(AccountDraft draft, String user, String origin) {
+        Credentials credentials = replica.access().credentials();
+        int limit = LoginEviction.userLimit(credentials.size());
+        List<Long> evicted = LoginEviction.choose(
+                draft.logins(user), origin, limit, credentials::lastUsedMs, System.currentTimeMillis());
+        if (evicted.isEmpty() && credentials.size() >= Limits.LOGINS + Limits.TOKENS) {
+            throw new StoreException(
+                    ErrorCode.OVERLOADED,
+                    "logins: " + Limits.LOGINS + " live (expected: fewer; log out, or wait until some expire)");
+        }
+        evicted.forEach(id -> draft.delete(key(user, id)));
     }
 
     private static void demandUnchanged(AccountDraft draft, String user, String stored) {
@@ -148,7 +152,7 @@ public final class Logins {
         }
     }
 
-    private static ByteString key(String user, long credential) {
+    static ByteString key(String user, long credential) {
         return RecordKey.numbered(RecordKey.of(RecordKind.LOGIN, user), credential);
     }
 

@@ -1,10 +1,13 @@
 package dev.store.server.accounts;
 
+import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +34,12 @@ public final class Passwords {
 
     private final RecentPasswords recent = new RecentPasswords();
 
+    /** The checks that are queued or running. A fleet that starts at once would otherwise overflow the queue with equal ones. */
+    private final Map<Attempt, CompletableFuture<Boolean>> inFlight = new ConcurrentHashMap<>();
+
+    /** Includes the user, so that sharing a check does not reveal which users have no password hash. */
+    private record Attempt(String user, String stored, ByteString passwordDigest) {}
+
     Passwords() {
         threads.allowCoreThreadTimeOut(true);
     }
@@ -45,10 +54,16 @@ public final class Passwords {
      *
      * @param stored empty if there is none: that takes as long, so that nobody learns who exists
      */
-    public CompletableFuture<Boolean> isRight(String password, String stored) {
+    public CompletableFuture<Boolean> isRight(String user, String password, String stored) {
         if (!stored.isEmpty() && recent.contains(stored, password)) {
             return CompletableFuture.completedFuture(true);
         }
+        Attempt attempt = new Attempt(user, stored, ByteString.copyFrom(recent.hash(password)));
+        CompletableFuture<Boolean> check = inFlight.computeIfAbsent(attempt, absent -> check(password, stored));
+        return check.whenComplete((right, failure) -> inFlight.remove(attempt, check));
+    }
+
+    private CompletableFuture<Boolean> check(String password, String stored) {
         return submit(() -> {
             PasswordHash hash = stored.isEmpty() ? PasswordHash.ofNobody() : PasswordHash.parse(stored);
             boolean right = hash.isOf(password);

@@ -50,7 +50,7 @@ final class RecentPasswords {
         return found != null && MessageDigest.isEqual(found, hash(password));
     }
 
-    private byte[] hash(String password) {
+    byte[] hash(String password) {
         try {
             Mac mac = Mac.getInstance(MAC);
             mac.init(key);

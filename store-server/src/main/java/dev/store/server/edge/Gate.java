@@ -330,7 +330,8 @@ public final class Gate {
         }
     }
 
-    private static @Nullable String token(Metadata headers) {
+    /** The token that a call presents, not yet validated; null if there is none. */
+    public static @Nullable String token(Metadata headers) {
         String bearer = headers.get(AUTHORIZATION);
         if (bearer == null) {
             return headers.get(TOKEN);

@@ -158,7 +158,7 @@ public final class GrpcPort {
     /**
      * Adds a public service of another protocol.
      *
-     * @param translators see each call before the checks, the last one first, so that it can tell of all failures in the terms of that protocol
+     * @param translators see each call before the checks, the last one first, so that they can tell of all failures in the terms of that protocol
      */
     public GrpcPort add(ServerServiceDefinition service, ServerInterceptor... translators) {
         AuthorizedHandler.requireForAll(service);

@@ -2,14 +2,19 @@ package dev.store.server.edge;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.raft.access.AccessTable;
+import dev.store.raft.access.Demand;
+import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.Rights;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.LeaseAccess;
+import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.lease.LeaseState;
 import dev.store.raft.v1.KeepAliveReply;
 import dev.store.raft.v1.TimeToLiveReply;
@@ -20,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Authorizes keepalives and time-to-live requests, which do not pass through the log, and forwards them to the leader.
@@ -100,6 +106,22 @@ public final class LeaseGuard {
                         ? replica.timeToLive(caller.namespace(), leaseId)
                         : CompletableFuture.failedFuture(
                                 denied.values().iterator().next()));
+    }
+
+    /** Fails unless the caller may read every key on these leases of its namespace. It may read files. */
+    public void requireReadableKeys(Caller caller, String method, Stream<LeaseState> leases) {
+        Rights rights = gate.table().rights(caller);
+        String namespace = caller.namespace();
+        if (gate.isOpen() || rights.allows(Demand.read(AccessKind.ACCESS_KIND_KEYS, namespace, NameSpan.ALL))) {
+            return;
+        }
+        leases.filter(lease -> lease.namespace().equals(namespace))
+                .flatMap(lease -> replica.leaseKeys(lease.id()).stream())
+                .filter(key -> ScopedKey.area(key) == ScopedKey.USER_AREA)
+                .map(key -> Demand.read(AccessKind.ACCESS_KIND_KEYS, namespace, NameSpan.of(ScopedKey.key(key))))
+                .filter(demand -> !rights.allows(demand))
+                .findFirst()
+                .ifPresent(missing -> gate.require(caller, method, missing));
     }
 
     /** The leases that are denied to a caller, with the errors. In observe mode the first is reported and none is returned. */

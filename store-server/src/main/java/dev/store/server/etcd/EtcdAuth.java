@@ -7,6 +7,7 @@ import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.AccessMode;
 import dev.store.raft.Caller;
+import dev.store.raft.access.AccessTable;
 import dev.store.raft.access.BuiltInRoles;
 import dev.store.raft.v1.AccessUserRecord;
 import dev.store.server.accounts.AccountDraft;
@@ -45,7 +46,6 @@ import dev.store.server.etcd.v3.AuthenticateResponse;
 import dev.store.server.etcd.v3.ResponseHeader;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -58,6 +58,9 @@ final class EtcdAuth implements BindableService {
     private final Gate gate;
     private final EtcdHeaders headers;
     private final EtcdRoles roles;
+    private volatile @Nullable LastChange lastChange;
+
+    private record LastChange(AccessTable table, long revision) {}
 
     EtcdAuth(Accounts accounts, Gate gate, EtcdHeaders headers) {
         this.accounts = accounts;
@@ -71,7 +74,7 @@ final class EtcdAuth implements BindableService {
         ServiceMethods methods = new ServiceMethods(AuthGrpc.getServiceDescriptor(), Caller.ETCD)
                 .answer(AuthGrpc.getAuthEnableMethod(), write(), this::enable)
                 .answer(AuthGrpc.getAuthDisableMethod(), write(), this::disable)
-                .answer(AuthGrpc.getAuthStatusMethod(), read(), this::status)
+                .answer(AuthGrpc.getAuthStatusMethod(), Rule.open(), this::status)
                 .answer(AuthGrpc.getAuthenticateMethod(), Rule.login(), this::authenticate)
                 .answer(AuthGrpc.getUserAddMethod(), write(), this::add)
                 .answer(AuthGrpc.getUserGetMethod(), EtcdRules.ofSelf(AuthUserGetRequest::getName), this::get)
@@ -127,12 +130,28 @@ final class EtcdAuth implements BindableService {
                 .build());
     }
 
+    /** Needs no permission, as in etcd: clients ask for it to find out whether they must log in. */
     private CompletableFuture<AuthStatusResponse> status(Caller caller, AuthStatusRequest request) {
+        AccessTable table = gate.table();
         return accounts.read(view -> AuthStatusResponse.newBuilder()
                 .setHeader(headers.at(view.revision()))
                 .setEnabled(isEnabled())
-                .setAuthRevision(Math.max(1, view.changedAt()))
+                .setAuthRevision(authRevision(table, view))
                 .build());
+    }
+
+    /**
+     * Scans the users and roles only after they have changed, because anonymous callers can ask.
+     *
+     * @param before the table from before the view was opened
+     */
+    private long authRevision(AccessTable before, AccountView view) {
+        LastChange known = lastChange;
+        if (known == null || known.table != gate.table()) {
+            known = new LastChange(before, Math.max(1, view.changedAt()));
+            lastChange = known;
+        }
+        return known.revision;
     }
 
     /** Clients that have a password go on without a token when they are told that nobody needs one. */
@@ -140,13 +159,13 @@ final class EtcdAuth implements BindableService {
         if (gate.table().mode() == AccessMode.ACCESS_MODE_OFF) {
             throw EtcdErrors.authNotEnabled();
         }
-        return accounts.logins()
-                .login(caller, request.getName(), request.getPassword(), Duration.ZERO)
-                .handle((login, failure) -> {
+        return accounts.sharedLogins()
+                .token(caller, request.getName(), request.getPassword())
+                .handle((token, failure) -> {
                     if (failure == null) {
                         return AuthenticateResponse.newBuilder()
-                                .setHeader(headers.at(login.revision()))
-                                .setToken(login.token())
+                                .setHeader(headers.now())
+                                .setToken(token)
                                 .build();
                     }
                     if (GrpcErrors.unwrap(failure) instanceof StoreException error
@@ -162,9 +181,7 @@ final class EtcdAuth implements BindableService {
             throw EtcdErrors.userNameEmpty();
         }
         AccountRules.name("user", request.getName());
-        CompletableFuture<String> hash = request.getOptions().getNoPassword()
-                ? CompletableFuture.completedFuture("")
-                : accounts.passwords().hash(AccountRules.password(request.getPassword()));
+        CompletableFuture<String> hash = hash(request.getOptions().getNoPassword() ? "" : request.getPassword());
         return hash.thenCompose(password -> change(
                 caller,
                 new UserChange(request.getName(), true, password, List.of(), List.of()),
@@ -173,14 +190,23 @@ final class EtcdAuth implements BindableService {
 
     private CompletableFuture<AuthUserChangePasswordResponse> changePassword(
             Caller caller, AuthUserChangePasswordRequest request) {
-        return accounts.passwords()
-                .hash(AccountRules.password(request.getPassword()))
+        if (request.getPassword().isEmpty() && !request.getHashedPassword().isEmpty()) {
+            throw EtcdErrors.invalid("hashedPassword: bcrypt hashes are not supported (expected: the field password)");
+        }
+        return hash(request.getPassword())
                 .thenCompose(password -> change(
                         caller,
                         changeOf(request.getName(), password, null),
                         header -> AuthUserChangePasswordResponse.newBuilder()
                                 .setHeader(header)
                                 .build()));
+    }
+
+    /** etcd has no minimum length, and only administrators set passwords here. An empty password means that there is none. */
+    private CompletableFuture<String> hash(String password) {
+        return password.isEmpty()
+                ? CompletableFuture.completedFuture("")
+                : accounts.passwords().hash(AccountRules.password(password, 1));
     }
 
     private CompletableFuture<AuthUserGrantRoleResponse> grantRole(Caller caller, AuthUserGrantRoleRequest request) {

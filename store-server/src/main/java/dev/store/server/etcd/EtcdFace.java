@@ -2,6 +2,7 @@ package dev.store.server.etcd;
 
 import dev.store.api.error.StoreException;
 import dev.store.raft.Replica;
+import dev.store.server.accounts.LoginRenewal;
 import dev.store.server.edge.LeaseGuard;
 import dev.store.server.etcd.json.EtcdJson;
 import dev.store.server.etcd.json.EtcdMetrics;
@@ -58,7 +59,11 @@ public final class EtcdFace implements Face {
                 new EtcdAuth(core.accounts(), core.gate(), headers),
                 new EtcdLocks(line),
                 elections);
-        services.forEach(service -> ports.grpc().add(service.bindService(), translator));
+        LoginRenewal renewal = core.accounts().renewal();
+        core.threads().every(LoginRenewal.INTERVAL, "renew logins", () -> {
+            var unused = renewal.renew();
+        });
+        services.forEach(service -> ports.grpc().add(service.bindService(), translator, new StreamLogins(renewal)));
         EtcdCluster cluster = new EtcdCluster(
                 parts, core.threads().timer(), core.settings().tls().mode());
         ports.grpc().add(cluster.bindService(), MemberUrls.interceptor(), translator);

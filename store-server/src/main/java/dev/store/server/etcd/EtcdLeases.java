@@ -146,9 +146,12 @@ final class EtcdLeases implements BindableService {
         }
         // The leader answered, but the keys come from this member: it must have applied as much.
         // There are as many as a lease may hold at most.
-        return parts.reads().large(atLeast(reply.getRevision()), view -> response.addAllKeys(
-                        ShownLeases.to(caller, parts.replica()).keys(request.getID()))
-                .build());
+        return parts.reads().large(atLeast(reply.getRevision()), view -> {
+            String method = LeaseGrpc.getLeaseTimeToLiveMethod().getFullMethodName();
+            guard.requireReadableKeys(caller, method, parts.replica().lease(request.getID()).stream());
+            return response.addAllKeys(ShownLeases.to(caller, parts.replica()).keys(request.getID()))
+                    .build();
+        });
     }
 
     private LeaseTimeToLiveResponse gone(LeaseTimeToLiveRequest request, long revision) {
@@ -161,6 +164,8 @@ final class EtcdLeases implements BindableService {
 
     private CompletableFuture<LeaseLeasesResponse> leaseLeases(Caller caller, LeaseLeasesRequest request) {
         return parts.reads().large(ReadOptions.getDefaultInstance(), view -> {
+            String method = LeaseGrpc.getLeaseLeasesMethod().getFullMethodName();
+            guard.requireReadableKeys(caller, method, parts.replica().leases().stream());
             LeaseLeasesResponse.Builder response =
                     LeaseLeasesResponse.newBuilder().setHeader(parts.headers().at(view.revision()));
             ShownLeases.to(caller, parts.replica())

@@ -1,5 +1,6 @@
 package dev.store.server.etcd;
 
+import com.google.protobuf.ByteString;
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.Grant;
 import dev.store.raft.Caller;
@@ -9,9 +10,11 @@ import dev.store.server.accounts.AccountDraft;
 import dev.store.server.accounts.AccountRules;
 import dev.store.server.accounts.AccountView;
 import dev.store.server.accounts.Accounts;
+import dev.store.server.accounts.Changed;
 import dev.store.server.accounts.RoleChange;
 import dev.store.server.accounts.RoleDeletion;
 import dev.store.server.accounts.Stored;
+import dev.store.server.accounts.UserChange;
 import dev.store.server.edge.Gate;
 import dev.store.server.edge.ServiceMethods;
 import dev.store.server.etcd.v3.AuthGrpc;
@@ -35,8 +38,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The part of etcd's service that is about roles. Built-in ones exist for etcd's clients once somebody has them. */
+/**
+ * The role methods of etcd's auth service.
+ *
+ * <p>A user with etcd's role {@code root} has Store's role {@code administrator}. As in etcd, {@code root} can be granted without being
+ * added, but is listed only after it was added. A stored role of that name records this. The other built-in roles are listed once a
+ * user has them.
+ */
 final class EtcdRoles {
+    private static final Permission ALL_KEYS = Permission.newBuilder()
+            .setPermType(Permission.Type.READWRITE)
+            .setRangeEnd(ByteString.copyFrom(new byte[] {0}))
+            .build();
+
     private final Accounts accounts;
     private final Gate gate;
     private final EtcdHeaders headers;
@@ -59,19 +73,11 @@ final class EtcdRoles {
                 .answer(AuthGrpc.getRoleRevokePermissionMethod(), EtcdAuth.write(), this::revoke);
     }
 
-    /** {@code etcdctl auth enable} makes the role root where the user root does not have it yet, and gives it to that one. */
     private CompletableFuture<AuthRoleAddResponse> add(Caller caller, AuthRoleAddRequest request) {
         if (request.getName().isEmpty()) {
             throw EtcdErrors.roleNameEmpty();
         }
-        Consumer<AccountDraft> plan = request.getName().equals(RoleNames.ROOT)
-                ? draft -> {
-                    var root = draft.user(RoleNames.ROOT);
-                    if (root != null && root.content().getRolesList().contains(BuiltInRoles.ADMINISTRATOR)) {
-                        throw AccountRules.roleExists(RoleNames.ROOT);
-                    }
-                }
-                : new RoleChange(request.getName(), true, grants -> grants);
+        RoleChange plan = new RoleChange(request.getName(), true, grants -> grants);
         return accounts.change(caller, plan).thenApply(changed -> AuthRoleAddResponse.newBuilder()
                 .setHeader(headers.at(changed.revision()))
                 .build());
@@ -85,13 +91,12 @@ final class EtcdRoles {
             }
             return AuthRoleGetResponse.newBuilder()
                     .setHeader(headers.at(view.revision()))
-                    .addAllPerm(Permissions.of(grants))
+                    .addAllPerm(request.getRole().equals(RoleNames.ROOT) ? List.of(ALL_KEYS) : Permissions.of(grants))
                     .build();
         });
     }
 
-    private static @Nullable List<Grant> grants(AccountView view, String etcdName) {
-        String name = RoleNames.toStore(etcdName);
+    private static @Nullable List<Grant> grants(AccountView view, String name) {
         if (BuiltInRoles.all().containsKey(name)) {
             return builtInOnes(view).contains(name) ? BuiltInRoles.all().get(name) : null;
         }
@@ -104,6 +109,7 @@ final class EtcdRoles {
         TreeSet<String> roles = new TreeSet<>();
         view.users().forEach(user -> roles.addAll(user.content().getRolesList()));
         roles.retainAll(BuiltInRoles.all().keySet());
+        roles.remove(BuiltInRoles.ADMINISTRATOR);
         return roles;
     }
 
@@ -113,21 +119,38 @@ final class EtcdRoles {
             view.roles().forEach(role -> roles.add(role.name()));
             return AuthRoleListResponse.newBuilder()
                     .setHeader(headers.at(view.revision()))
-                    .addAllRoles(RoleNames.toEtcd(roles))
+                    .addAllRoles(roles)
                     .build();
         });
     }
 
     private CompletableFuture<AuthRoleDeleteResponse> delete(Caller caller, AuthRoleDeleteRequest request) {
-        String name = RoleNames.toStore(request.getRole());
-        if (BuiltInRoles.all().containsKey(name)) {
-            throw gate.table().mode() == AccessMode.ACCESS_MODE_ENFORCE
-                    ? EtcdErrors.invalidManagement()
-                    : EtcdErrors.roleNotFound();
+        String name = request.getRole();
+        boolean root = name.equals(RoleNames.ROOT);
+        boolean builtIn = BuiltInRoles.all().containsKey(name);
+        if ((root || builtIn) && gate.table().mode() == AccessMode.ACCESS_MODE_ENFORCE) {
+            throw EtcdErrors.invalidManagement();
         }
-        return new RoleDeletion(accounts, caller, name).run().thenApply(changed -> AuthRoleDeleteResponse.newBuilder()
+        if (builtIn) {
+            throw EtcdErrors.roleNotFound();
+        }
+        RoleDeletion deletion = new RoleDeletion(accounts, caller, name);
+        CompletableFuture<Changed> deleted = root
+                ? accounts.change(caller, EtcdRoles::revokeRoot).thenCompose(revoked -> deletion.run())
+                : deletion.run();
+        return deleted.thenApply(changed -> AuthRoleDeleteResponse.newBuilder()
                 .setHeader(headers.at(changed.revision()))
                 .build());
+    }
+
+    private static void revokeRoot(AccountDraft draft) {
+        if (draft.role(RoleNames.ROOT) == null) {
+            throw AccountRules.noRole(RoleNames.ROOT);
+        }
+        List<String> administrator = List.of(BuiltInRoles.ADMINISTRATOR);
+        draft.users().stream()
+                .filter(user -> user.content().getRolesList().containsAll(administrator))
+                .forEach(user -> new UserChange(user.name(), false, null, List.of(), administrator).accept(draft));
     }
 
     private CompletableFuture<AuthRoleGrantPermissionResponse> grant(
@@ -162,8 +185,7 @@ final class EtcdRoles {
     }
 
     /** Whatever cannot be named does not exist. */
-    private static Consumer<AccountDraft> changeOf(String role, java.util.function.UnaryOperator<List<Grant>> grants) {
-        String name = RoleNames.toStore(role);
+    private static Consumer<AccountDraft> changeOf(String name, java.util.function.UnaryOperator<List<Grant>> grants) {
         if (BuiltInRoles.all().containsKey(name)) {
             throw EtcdErrors.invalidManagement();
         }

@@ -5,11 +5,13 @@ import static dev.store.server.etcd.EtcdStubs.rangeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
 import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.ChangeUserRequest;
 import dev.store.api.v1.ListRolesRequest;
 import dev.store.api.v1.SetAccessModeRequest;
+import dev.store.server.etcd.v3.AlarmRequest;
 import dev.store.server.etcd.v3.AuthDisableRequest;
 import dev.store.server.etcd.v3.AuthEnableRequest;
 import dev.store.server.etcd.v3.AuthGrpc;
@@ -21,6 +23,7 @@ import dev.store.server.etcd.v3.AuthRoleListRequest;
 import dev.store.server.etcd.v3.AuthRoleRevokePermissionRequest;
 import dev.store.server.etcd.v3.AuthStatusRequest;
 import dev.store.server.etcd.v3.AuthUserAddRequest;
+import dev.store.server.etcd.v3.AuthUserChangePasswordRequest;
 import dev.store.server.etcd.v3.AuthUserDeleteRequest;
 import dev.store.server.etcd.v3.AuthUserGetRequest;
 import dev.store.server.etcd.v3.AuthUserGrantRoleRequest;
@@ -28,7 +31,13 @@ import dev.store.server.etcd.v3.AuthUserListRequest;
 import dev.store.server.etcd.v3.AuthUserRevokeRoleRequest;
 import dev.store.server.etcd.v3.AuthenticateRequest;
 import dev.store.server.etcd.v3.KVGrpc;
+import dev.store.server.etcd.v3.LeaseGrantRequest;
+import dev.store.server.etcd.v3.LeaseGrpc;
+import dev.store.server.etcd.v3.LeaseLeasesRequest;
+import dev.store.server.etcd.v3.LeaseRevokeRequest;
+import dev.store.server.etcd.v3.LeaseTimeToLiveRequest;
 import dev.store.server.etcd.v3.Permission;
+import dev.store.server.etcd.v3.WatchCreateRequest;
 import dev.store.server.testing.TestCluster;
 import io.grpc.ClientInterceptor;
 import io.grpc.Metadata;
@@ -36,6 +45,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.AbstractStub;
 import io.grpc.stub.MetadataUtils;
+import java.time.Duration;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,6 +64,7 @@ class EtcdAuthTest extends OneEtcdNode {
                 .contains("root")) {
             // The members' rules are known a moment after the start.
             TestCluster.awaitServed("the first user", () -> addUser("root"));
+            etcd.auth().roleAdd(AuthRoleAddRequest.newBuilder().setName("root").build());
             etcd.auth().userGrantRole(grant("root", "root"));
         }
     }
@@ -227,6 +239,86 @@ class EtcdAuthTest extends OneEtcdNode {
                 () -> authenticate(name, ""),
                 Status.Code.INVALID_ARGUMENT,
                 "etcdserver: authentication failed, invalid user ID or password");
+    }
+
+    @Test
+    void aWatchOutlivesManyLoginsOfItsUserButNotItsPassword() throws Exception {
+        String token = enableWithUser();
+        String root = tokenOf("root");
+        EtcdWatchCall watch = new EtcdWatchCall(as(token, etcd.watch()));
+        watch.create(WatchCreateRequest.newBuilder().setKey(bytes(key("a"))));
+
+        for (int i = 0; i <= Limits.LOGINS_PER_USER; i++) {
+            authenticate(name, PASSWORD);
+        }
+        as(root, etcd.kv()).put(EtcdStubs.putOf(key("a"), "1").build());
+        assertThat(watch.nextEvent().getKv().getValue()).isEqualTo(bytes("1"));
+
+        as(root, etcd.auth())
+                .userChangePassword(AuthUserChangePasswordRequest.newBuilder()
+                        .setName(name)
+                        .setPassword("new")
+                        .build());
+        as(root, etcd.kv()).put(EtcdStubs.putOf(key("a"), "2").build());
+
+        assertThat(watch.ended())
+                .as("a status after which clients log in again")
+                .failsWithin(Duration.ofSeconds(20))
+                .withThrowableThat()
+                .withMessageContaining("UNAVAILABLE: etcdserver: invalid auth token");
+        assertThat(new EtcdWatchCall(as(token, etcd.watch())).ended())
+                .failsWithin(Duration.ofSeconds(20))
+                .withThrowableThat()
+                .withMessageContaining("UNAUTHENTICATED");
+        assertThat(authenticate(name, "new")).isNotEqualTo(token);
+    }
+
+    @Test
+    void leasesAreNotListedAndAlarmsNotDisarmedWithoutPermission() {
+        String token = enableWithUser();
+        LeaseGrpc.LeaseBlockingStub leases = as(token, etcd.leases());
+        long lease = leases.leaseGrant(
+                        LeaseGrantRequest.newBuilder().setTTL(600).build())
+                .getID();
+        as(tokenOf("root"), etcd.kv())
+                .put(EtcdStubs.putOf("other", "1").setLease(lease).build());
+        LeaseTimeToLiveRequest.Builder timeToLive =
+                LeaseTimeToLiveRequest.newBuilder().setID(lease);
+
+        assertThat(leases.leaseTimeToLive(timeToLive.build()).getGrantedTTL()).isEqualTo(600);
+        assertDenied(() -> leases.leaseTimeToLive(timeToLive.setKeys(true).build()));
+        assertDenied(() -> leases.leaseLeases(LeaseLeasesRequest.getDefaultInstance()));
+        assertDenied(() -> as(token, etcd.maintenance())
+                .alarm(AlarmRequest.newBuilder()
+                        .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+                        .build()));
+        as(tokenOf("root"), etcd.leases())
+                .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
+    }
+
+    @Test
+    void theRoleRootTakesPermissionsAndAlwaysShowsAllKeys() {
+        etcd.auth().roleGrantPermission(permission("root", Permission.Type.READ, "k", ""));
+
+        assertThat(etcd.auth()
+                        .roleGet(AuthRoleGetRequest.newBuilder().setRole("root").build())
+                        .getPermList())
+                .containsExactly(
+                        permission("root", Permission.Type.READWRITE, "", "\0").getPerm());
+    }
+
+    /** Enables authentication, and returns the token of a new user who may use the keys of this test. */
+    private String enableWithUser() {
+        addUser(name);
+        etcd.auth().roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build());
+        etcd.auth().roleGrantPermission(permission(name, Permission.Type.READWRITE, key(""), end()));
+        etcd.auth().userGrantRole(grant(name, name));
+        var unused = etcd.auth().authEnable(AuthEnableRequest.getDefaultInstance());
+        return authenticate(name, PASSWORD);
+    }
+
+    private static void assertDenied(ThrowingCallable call) {
+        Refusal.expect(call, Status.Code.PERMISSION_DENIED, "etcdserver: permission denied");
     }
 
     private void addUser(String user) {

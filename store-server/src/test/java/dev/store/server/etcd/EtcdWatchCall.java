@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.store.server.etcd.v3.Event;
 import dev.store.server.etcd.v3.WatchCancelRequest;
 import dev.store.server.etcd.v3.WatchCreateRequest;
+import dev.store.server.etcd.v3.WatchGrpc;
 import dev.store.server.etcd.v3.WatchProgressRequest;
 import dev.store.server.etcd.v3.WatchRequest;
 import dev.store.server.etcd.v3.WatchResponse;
@@ -25,7 +26,11 @@ final class EtcdWatchCall implements StreamObserver<WatchResponse>, AutoCloseabl
     private final StreamObserver<WatchRequest> requests;
 
     EtcdWatchCall(EtcdStubs stubs) {
-        requests = stubs.watch().watch(this);
+        this(stubs.watch());
+    }
+
+    EtcdWatchCall(WatchGrpc.WatchStub stub) {
+        requests = stub.watch(this);
     }
 
     /** Creates a watch and takes the answer. */

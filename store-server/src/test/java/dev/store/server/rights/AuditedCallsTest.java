@@ -57,7 +57,6 @@ class AuditedCallsTest {
             "store.v1.Maintenance/Hash",
             "store.v1.Xds/Dump",
             "store.v1.Xds/ListClients",
-            "etcdserverpb.Auth/AuthStatus",
             "etcdserverpb.Auth/RoleGet",
             "etcdserverpb.Auth/RoleList",
             "etcdserverpb.Auth/UserGet",

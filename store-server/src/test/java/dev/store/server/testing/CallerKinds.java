@@ -4,8 +4,14 @@ import com.google.protobuf.ByteString;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.Grant;
+import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.KeySelector;
+import dev.store.api.v1.LeaseGrantRequest;
+import dev.store.api.v1.LeaseGrpc;
+import dev.store.api.v1.Put;
+import dev.store.api.v1.PutRequest;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /** The callers of the columns of {@link WhoMayCall}. Their names are those of tokens too, but the first one has none. */
@@ -14,6 +20,9 @@ public final class CallerKinds {
 
     public static final List<String> ALL =
             List.of(ANONYMOUS, "reader", "writer", "operator", "administrator", "others", "taken", "revoked");
+
+    /** Far from the ids in made-up requests. */
+    private static final AtomicLong LEASE_IDS = new AtomicLong(1L << 40);
 
     private final TestRights rights;
 
@@ -25,6 +34,23 @@ public final class CallerKinds {
                 .token("operator", "operator")
                 .token("administrator", "administrator")
                 .token("others", "others");
+        putLeasedKey();
+    }
+
+    /** etcd's lease list is denied to a caller that may not read all keys on leases, so there must always be such a key. */
+    private void putLeasedKey() {
+        long lease = LeaseGrpc.newBlockingStub(rights.as("root"))
+                .grant(LeaseGrantRequest.newBuilder()
+                        .setLeaseId(LEASE_IDS.incrementAndGet())
+                        .setTtlMs(3_600_000)
+                        .build())
+                .getLeaseId();
+        var unused = KVGrpc.newBlockingStub(rights.as("root"))
+                .put(PutRequest.newBuilder()
+                        .setPut(Put.newBuilder()
+                                .setKey(ByteString.copyFromUtf8("leased"))
+                                .setLeaseId(lease))
+                        .build());
     }
 
     /** Enforces rights again, which an administrator may have ended. */
