@@ -55,6 +55,12 @@
       <artifactId>netty-pkitesting</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The DNS client of the differential tests. -->
+    <dependency>
+      <groupId>dnsjava</groupId>
+      <artifactId>dnsjava</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- etcd's client for Java, which must work with Store unchanged. -->
     <dependency>
       <groupId>io.etcd</groupId>
