@@ -3,22 +3,39 @@ package dev.store.server.eureka;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.InstanceState;
+import dev.store.server.records.Instances;
+import dev.store.server.records.KnownInstance;
 import dev.store.server.records.KnownService;
 import dev.store.server.records.KnownServices;
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Services as Eureka's applications. Names that differ in letter case only are one application. */
+/**
+ * Services as Eureka's applications. Names that differ only in letter case are one application.
+ *
+ * <p>An id is unique within an application. The registry can still hold it twice, on two nodes: released versions allowed that, and
+ * two first registrations can race. The newest registration then hides the others, which get no renewals and expire.
+ */
 final class Applications {
     static final String NAMESPACE = "default";
 
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
+    private static final Comparator<Shown> BY_AGE =
+            Comparator.comparingLong(shown -> shown.state().getModRevision());
 
     private final KnownServices services;
 
@@ -26,121 +43,103 @@ final class Applications {
         this.services = services;
     }
 
-    /** What became of an instance. */
-    record Changed(InstanceState state, boolean isProtected, String action) {}
-
-    /** A service as it is; null if it is not known. */
-    @Nullable
-    KnownService service(String name) {
-        return services.service(NAMESPACE, name);
+    /** The names of all applications. */
+    Set<String> names() {
+        return services.names(NAMESPACE).stream()
+                .map(Shown::application)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** The services of an application; none if it is not known. */
+    /** The services of an application; empty if it is unknown. */
     List<KnownService> of(String application) {
-        KnownService usual = services.service(NAMESPACE, Registration.service(application));
-        List<KnownService> found = new ArrayList<>();
-        if (usual != null) {
-            found.add(usual);
+        return services.spellings(NAMESPACE, application).stream()
+                .map(name -> services.service(NAMESPACE, name))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** The instances of an application's services, by id. */
+    static Map<String, Shown> instances(List<KnownService> services) {
+        Map<String, Shown> instances = new LinkedHashMap<>();
+        for (KnownService service : services) {
+            for (InstanceState state : service.instances()) {
+                Shown shown = new Shown(state, service.isProtected());
+                instances.merge(shown.id(), shown, (one, other) -> BY_AGE.compare(one, other) > 0 ? one : other);
+            }
         }
-        for (String name : services.names(NAMESPACE)) {
-            if (name.equalsIgnoreCase(application) && !name.equals(Registration.service(application))) {
-                KnownService other = services.service(NAMESPACE, name);
-                if (other != null) {
-                    found.add(other);
+        return instances;
+    }
+
+    /** All registrations of an id, the newest first. */
+    static List<Shown> withId(List<KnownService> services, String id) {
+        List<Shown> found = new ArrayList<>(1);
+        for (KnownService service : services) {
+            for (InstanceState state : service.instances()) {
+                if (id.endsWith(state.getInstance().getId())) {
+                    found.add(new Shown(state, service.isProtected()));
                 }
             }
         }
+        found.removeIf(shown -> !shown.id().equals(id));
+        found.sort(BY_AGE.reversed());
         return found;
     }
 
-    /** All services that are known. */
-    List<KnownService> all() {
-        List<KnownService> all = new ArrayList<>();
-        for (String name : services.names(NAMESPACE)) {
-            KnownService service = services.service(NAMESPACE, name);
-            if (service != null) {
-                all.add(service);
-            }
-        }
-        return all;
-    }
-
-    /** An instance of an application; null if it is not known here. */
-    @Nullable
-    Shown find(String application, String id) {
-        return find(of(application), id);
-    }
-
-    /** An instance of one of these services; null if none has it. */
+    /** The instance with an id; null if there is none. */
     static @Nullable Shown find(List<KnownService> services, String id) {
-        for (KnownService service : services) {
-            for (InstanceState state : service.instances()) {
-                if (Shown.id(state.getInstance()).equals(id)) {
-                    return new Shown(state, service.isProtected());
-                }
-            }
-        }
-        return null;
+        List<Shown> found = withId(services, id);
+        return found.isEmpty() ? null : found.get(0);
     }
 
-    /** One application with its instances. */
-    ObjectNode application(String name, List<KnownService> found) {
+    /** The instance with this key as it was registered, without what it inherits from its node; null if there is none. */
+    @Nullable
+    KnownInstance stored(InstanceRef ref) {
+        return services.withId(NAMESPACE, ref.getId()).stream()
+                .filter(known -> Instances.ref(known.registered()).equals(ref))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** The instances of all applications. */
+    Stream<Shown> all() {
+        return names().stream().flatMap(name -> instances(of(name)).values().stream());
+    }
+
+    /** The document of one application. */
+    static ObjectNode application(String name, Collection<Shown> instances) {
         ObjectNode json = JSON.objectNode().put("name", name);
-        ArrayNode instances = json.putArray("instance");
-        for (KnownService service : found) {
-            service.instances().forEach(state -> instances.add(new Shown(state, service.isProtected()).json("ADDED")));
-        }
+        ArrayNode list = json.putArray("instance");
+        instances.forEach(shown -> list.add(shown.json()));
         return json;
     }
 
-    /** A list of applications with those of their instances that are wanted. */
-    ObjectNode list(Predicate<Shown> wanted) {
-        List<Changed> fitting = new ArrayList<>();
-        for (KnownService service : all()) {
-            for (InstanceState state : service.instances()) {
-                if (wanted.test(new Shown(state, service.isProtected()))) {
-                    fitting.add(new Changed(state, service.isProtected(), "ADDED"));
-                }
-            }
-        }
-        return list(fitting, hash(fitting));
+    /** The document of all applications, with the wanted instances only. */
+    ObjectNode list(Predicate<Shown> wanted, long version) {
+        List<Shown> instances = all().filter(wanted).toList();
+        return list(instances.stream().map(Shown::json), hash(instances.stream()), version);
     }
 
-    /** A list of what has changed, by which clients bring up to date what they have. */
-    ObjectNode list(List<Changed> instances, String hash) {
+    /** Groups the documents of instances by application. */
+    static ObjectNode list(Stream<ObjectNode> instances, String hash, long version) {
         Map<String, ArrayNode> applications = new TreeMap<>();
-        for (Changed each : instances) {
-            applications
-                    .computeIfAbsent(Shown.application(each.state.getInstance().getService()), name -> JSON.arrayNode())
-                    .add(new Shown(each.state, each.isProtected).json(each.action));
-        }
+        instances.forEach(instance -> applications
+                .computeIfAbsent(instance.path("app").asText(), name -> JSON.arrayNode())
+                .add(instance));
         ObjectNode json = JSON.objectNode();
-        ObjectNode list = json.putObject("applications");
-        list.put("versions__delta", "1").put("apps__hashcode", hash);
-        ArrayNode named = list.putArray("application");
-        applications.forEach((name, some) -> {
-            ObjectNode application = named.addObject().put("name", name);
-            application.set("instance", some);
-        });
+        ArrayNode named = json.putObject("applications")
+                .put("versions__delta", Long.toString(version))
+                .put("apps__hashcode", hash)
+                .putArray("application");
+        applications.forEach((name, some) -> named.addObject().put("name", name).set("instance", some));
         return json;
     }
 
-    /** How many instances have each status, by which clients notice that they have missed something. */
-    String hash() {
-        List<Changed> all = new ArrayList<>();
-        for (KnownService service : all()) {
-            service.instances().forEach(state -> all.add(new Changed(state, service.isProtected(), "")));
-        }
-        return hash(all);
-    }
-
-    private static String hash(List<Changed> instances) {
-        Map<Status, Integer> counts = new EnumMap<>(Status.class);
-        instances.forEach(each -> counts.merge(new Shown(each.state, each.isProtected).status(), 1, Integer::sum));
-        Map<String, Integer> sorted = new TreeMap<>();
-        counts.forEach((status, count) -> sorted.put(status.name(), count));
+    /** The number of instances with each status, such as {@code DOWN_1_UP_2_}. A client that counts otherwise fetches everything. */
+    static String hash(Stream<Shown> instances) {
+        Map<String, Integer> counts = new TreeMap<>();
+        instances.forEach(shown -> counts.merge(shown.status().name(), 1, Integer::sum));
         StringBuilder hash = new StringBuilder();
-        sorted.forEach(
+        counts.forEach(
                 (status, count) -> hash.append(status).append('_').append(count).append('_'));
         return hash.toString();
     }

@@ -2,10 +2,17 @@ package dev.store.server.eureka;
 
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
+import java.util.Map;
 
 /** An answer that is an error: a status and a line of text. */
 final class EurekaException extends RuntimeException {
     private static final long serialVersionUID = 1L;
+    private static final Map<String, String> FIELDS = Map.of(
+            "instance.service", "app",
+            "instance.node", "hostName",
+            "instance.id", "instanceId",
+            "instance.address", "ipAddr",
+            "instance.metadata", "metadata");
 
     private final int status;
 
@@ -31,6 +38,13 @@ final class EurekaException extends RuntimeException {
         return String.valueOf(getMessage());
     }
 
+    /** Replaces the name of Store's field at the start of a validation error. */
+    private static String withEurekaFieldName(String text) {
+        int colon = text.indexOf(':');
+        String field = colon < 0 ? null : FIELDS.get(text.substring(0, colon));
+        return field == null ? text : field + text.substring(colon);
+    }
+
     /** What clients of Eureka are told of any failure: they go by the status, and try another server from 500 on. */
     static EurekaException of(Throwable failure) {
         Throwable cause = GrpcErrors.unwrap(failure);
@@ -42,7 +56,7 @@ final class EurekaException extends RuntimeException {
         return switch (error.code()) {
             case UNAUTHENTICATED -> new EurekaException(401, text);
             case PERMISSION_DENIED -> new EurekaException(403, text);
-            case INVALID_ARGUMENT, DUPLICATE_KEY -> badRequest(text);
+            case INVALID_ARGUMENT, DUPLICATE_KEY -> badRequest(withEurekaFieldName(text));
             case TOO_LARGE -> new EurekaException(413, text);
             case INSTANCE_NOT_FOUND -> notFound();
             case OVERLOADED, QUOTA_RATE, LOGIN_SLOWED -> new EurekaException(429, text);

@@ -7,11 +7,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
-import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.v1.AccessKind;
 import dev.store.raft.Caller;
@@ -25,34 +25,38 @@ import dev.store.server.http.Utf8Targets;
 import dev.store.server.http.WholeAnswers;
 import dev.store.server.records.KnownService;
 import dev.store.server.records.Records;
-import java.io.IOException;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Takes requests below {@code /eureka/}, and writes the answers as Eureka does: XML, or JSON for those who accept it. */
 final class EurekaService implements WholeAnswers {
     static final String PATH = "/eureka/";
 
-    /** The same in front of paths of Eureka's own second version, which changed nothing here. */
-    private static final String VERSION = "v2/";
+    private static final String REPLICATION_HEADER = "x-netflix-discovery-replication";
+    private static final String OVERRIDE_PARAMETER = "overriddenstatus";
+
+    /** The {@code versions__delta} of a list that was selected by virtual address. */
+    private static final long NO_VERSION = -1;
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Calls store;
     private final Gate gate;
     private final Applications applications;
-    private final RecentChanges changes;
     private final Changing changing;
     private final WholeList whole;
+    private final WholeList delta;
 
     EurekaService(Calls store, Applications applications, RecentChanges changes, Gate gate, Records records) {
         this.gate = gate;
         this.store = store;
         this.applications = applications;
-        this.changes = changes;
-        this.changing = new Changing(records);
-        this.whole = new WholeList(changes::version, () -> applications.list(shown -> true));
+        this.changing = new Changing(applications, records, System::currentTimeMillis);
+        this.whole = new WholeList(changes::registryVersion, () -> applications.list(shown -> true, 1));
+        this.delta = new WholeList(changes::deltaVersion, changes::list);
     }
 
     @Override
@@ -60,14 +64,13 @@ final class EurekaService implements WholeAnswers {
         if (!Utf8Targets.isValid(context)) {
             return HttpResponse.of(HttpStatus.BAD_REQUEST, MediaType.PLAIN_TEXT_UTF_8, Utf8Targets.ERROR);
         }
-        String path = context.decodedPath().substring(PATH.length());
-        List<String> parts = List.of((path.startsWith(VERSION) ? path.substring(VERSION.length()) : path).split("/"));
         boolean json = request.headers().get(HttpHeaderNames.ACCEPT, "").contains("json");
         CompletableFuture<HttpResponse> answer;
         try {
-            answer = request.method() == HttpMethod.GET
-                    ? LargeBodies.gather(context, () -> read(context, parts, json))
-                    : request.aggregate().thenCompose(whole -> change(context, parts, whole.content()));
+            Route route = Route.of(request.method(), context.path().substring(PATH.length()));
+            answer = route.isRead()
+                    ? LargeBodies.gather(context, () -> read(context, route, json))
+                    : request.aggregate().thenCompose(body -> change(context, route, body.content(), json));
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
         }
@@ -77,42 +80,30 @@ final class EurekaService implements WholeAnswers {
         }));
     }
 
-    private CompletableFuture<HttpResponse> read(ServiceRequestContext context, List<String> parts, boolean json) {
-        String what = parts.get(0);
-        if (what.equals("apps") && parts.size() == 1) {
-            return list(context, json, () -> whole.bytes(json));
-        }
-        if (what.equals("apps") && parts.size() == 2 && parts.get(1).equals("delta")) {
-            return list(context, json, () -> bytes(changes.list(), json));
-        }
-        if (what.equals("apps") && parts.size() <= 3) {
-            return application(context, parts, json);
-        }
-        if (parts.size() != 2) {
-            throw EurekaException.notFound();
-        }
-        String name = parts.get(1);
-        return switch (what) {
-            case "vips", "svips" ->
-                list(context, json, () -> {
-                    ObjectNode found = applications.list(shown -> shown.hasVip(name, what.equals("svips")));
-                    if (found.path("applications").path("application").isEmpty()) {
-                        throw EurekaException.notFound();
-                    }
-                    return bytes(found, json);
-                });
-            case "instances" ->
-                list(context, json, () -> {
-                    for (KnownService service : applications.all()) {
-                        Shown shown = applications.find(service.name(), name);
-                        if (shown != null) {
-                            return bytes(root("instance", shown.json("ADDED")), json);
-                        }
-                    }
-                    throw EurekaException.notFound();
-                });
-            default -> throw EurekaException.notFound();
+    private CompletableFuture<HttpResponse> read(ServiceRequestContext context, Route route, boolean json) {
+        return switch (route.operation()) {
+            case GET_ALL -> list(context, json, () -> whole.bytes(json));
+            case GET_DELTA -> list(context, json, () -> delta.bytes(json));
+            case GET_VIP, GET_SECURE_VIP -> {
+                boolean secure = route.operation() == Route.Operation.GET_SECURE_VIP;
+                Predicate<Shown> wanted = shown -> shown.hasVip(route.name(), secure);
+                yield list(context, json, () -> bytes(applications.list(wanted, NO_VERSION), json));
+            }
+            case GET_BY_ID ->
+                list(
+                        context,
+                        json,
+                        () -> bytes(root("instance", byId(route.name()).json()), json));
+            default -> application(context, route, json);
         };
+    }
+
+    private Shown byId(String id) {
+        return applications
+                .all()
+                .filter(shown -> shown.id().equals(id))
+                .findFirst()
+                .orElseThrow(EurekaException::notFound);
     }
 
     /** What may be long is written beside the event loops. */
@@ -122,25 +113,22 @@ final class EurekaService implements WholeAnswers {
                 .thenApplyAsync(done -> response(context, bytes.get(), json), context.blockingTaskExecutor());
     }
 
-    private CompletableFuture<HttpResponse> application(
-            ServiceRequestContext context, List<String> parts, boolean json) {
-        String name = parts.get(1);
-        return may(context, NameSpan.of(Registration.service(name))).thenApply(caller -> {
-            List<KnownService> found = permitted(context, caller, name, Demand::read);
-            if (parts.size() == 3) {
-                Shown shown = Applications.find(found, parts.get(2));
+    private CompletableFuture<HttpResponse> application(ServiceRequestContext context, Route route, boolean json) {
+        return may(context, NameSpan.of(Registration.service(route.name()))).thenApply(caller -> {
+            List<KnownService> found = permitted(context, caller, route.name(), Demand::read);
+            if (route.operation() == Route.Operation.GET_INSTANCE) {
+                Shown shown = Applications.find(found, route.id());
                 if (shown == null) {
                     throw EurekaException.notFound();
                 }
-                return response(context, bytes(root("instance", shown.json("ADDED")), json), json);
+                return response(context, bytes(root("instance", shown.json()), json), json);
             }
-            if (found.stream().allMatch(service -> service.instances().isEmpty())) {
+            Collection<Shown> instances = Applications.instances(found).values();
+            if (instances.isEmpty()) {
                 throw EurekaException.notFound();
             }
-            return response(
-                    context,
-                    bytes(root("application", applications.application(Shown.application(name), found)), json),
-                    json);
+            ObjectNode application = Applications.application(Shown.application(route.name()), instances);
+            return response(context, bytes(root("application", application), json), json);
         });
     }
 
@@ -164,64 +152,63 @@ final class EurekaService implements WholeAnswers {
     }
 
     private CompletableFuture<HttpResponse> change(
-            ServiceRequestContext context, List<String> parts, HttpData content) {
-        if (!parts.get(0).equals("apps") || parts.size() < 2 || parts.size() > 4) {
-            throw EurekaException.notFound();
-        }
+            ServiceRequestContext context, Route route, HttpData content, boolean json) {
         // Checked first, so that the status does not tell other callers whether the instance exists.
-        String application = parts.get(1);
         Demand any = Demand.any(
                 AccessKind.ACCESS_KIND_SERVICES,
                 Applications.NAMESPACE,
-                NameSpan.of(Registration.service(application)));
+                NameSpan.of(Registration.service(route.name())));
         return store.admit(context, any).thenCompose(caller -> {
             Changing.Asked asked = new Changing.Asked(
                     store.by(context),
-                    application,
-                    parts.size() == 2 ? "" : parts.get(2),
-                    () -> permitted(context, caller, application, Demand::any));
-            return change(context, parts, content, asked);
+                    route.name(),
+                    route.id(),
+                    context.queryParams(),
+                    "true".equals(context.request().headers().get(REPLICATION_HEADER)),
+                    () -> permitted(context, caller, route.name(), Demand::any));
+            return switch (route.operation()) {
+                case REGISTER ->
+                    changing.register(asked, form(content)).thenApply(done -> empty(HttpStatus.NO_CONTENT));
+                case RENEW -> renew(context, asked, json);
+                case CANCEL -> ok(changing.cancel(asked));
+                case SET_OVERRIDE -> ok(changing.setOverride(asked));
+                case REMOVE_OVERRIDE -> ok(changing.removeOverride(asked));
+                case ADD_METADATA -> ok(changing.addMetadata(asked));
+                default -> throw new IllegalStateException(route.operation() + " is a read");
+            };
         });
     }
 
-    private CompletableFuture<HttpResponse> change(
-            ServiceRequestContext context, List<String> parts, HttpData content, Changing.Asked asked) {
-        String last = parts.size() == 4 ? parts.get(3) : "";
-        CompletableFuture<?> done =
-                switch (context.method() + (parts.size() == 2 ? "" : " id") + (last.isEmpty() ? "" : " " + last)) {
-                    case "POST" -> changing.register(asked, form(content));
-                    case "PUT id" -> changing.renew(asked, context.queryParams());
-                    case "DELETE id" -> changing.cancel(asked);
-                    case "PUT id status" ->
-                        changing.override(asked, context.queryParams().get("value", ""));
-                    case "DELETE id status" -> changing.override(asked, "");
-                    case "PUT id metadata" -> changing.addMetadata(asked, context.queryParams());
-                    default -> throw new EurekaException(405, "method " + context.method() + " not allowed");
-                };
-        HttpStatus status = parts.size() == 2 ? HttpStatus.NO_CONTENT : HttpStatus.OK;
-        return done.thenApply(changed -> HttpResponse.of(status));
+    private CompletableFuture<HttpResponse> renew(ServiceRequestContext context, Changing.Asked asked, boolean json) {
+        String override = asked.params().get(OVERRIDE_PARAMETER, Status.UNKNOWN.name());
+        if (asked.replicated() && !override.equals(Status.UNKNOWN.name())) {
+            throw EurekaException.badRequest(
+                    OVERRIDE_PARAMETER + ": not supported in a replicated renewal; set it with PUT apps/APP/ID/status");
+        }
+        return changing.renew(asked).thenCompose(newer -> {
+            if (newer.isEmpty()) {
+                return CompletableFuture.completedFuture(empty(HttpStatus.OK));
+            }
+            // The response shows the instance, for which the permission to write is not enough.
+            return may(context, NameSpan.of(newer.get().instance().getService()))
+                    .thenApply(caller -> HttpResponse.of(
+                            HttpStatus.CONFLICT,
+                            type(json),
+                            bytes(root("instance", newer.get().json()), json)));
+        });
     }
 
-    /** The tree of a form in JSON or XML, whichever it looks like. */
+    private static CompletableFuture<HttpResponse> ok(CompletableFuture<?> change) {
+        return change.thenApply(done -> empty(HttpStatus.OK));
+    }
+
+    private static HttpResponse empty(HttpStatus status) {
+        return HttpResponse.of(ResponseHeaders.of(status));
+    }
+
+    /** The tree of a registration in JSON or XML. */
     static JsonNode form(HttpData content) {
-        byte[] bytes = content.array();
-        for (byte each : bytes) {
-            if (each == '<') {
-                return Xml.read(bytes);
-            }
-            if (each == '{') {
-                break;
-            }
-        }
-        try {
-            JsonNode form = JSON.readTree(bytes);
-            return form == null ? JsonNodeFactory.instance.missingNode() : form;
-        } catch (JsonProcessingException e) {
-            throw EurekaException.badRequest("JSON: cannot be read at line "
-                    + (e.getLocation() == null ? 1 : e.getLocation().getLineNr()));
-        } catch (IOException e) {
-            throw EurekaException.badRequest("JSON: cannot be read");
-        }
+        return Forms.read(content.array());
     }
 
     private static ObjectNode root(String name, ObjectNode value) {
@@ -240,6 +227,10 @@ final class EurekaService implements WholeAnswers {
 
     private static HttpResponse response(ServiceRequestContext context, HttpData bytes, boolean json) {
         LargeBodies.need(context, bytes.length());
-        return LargeBodies.send(context, json ? MediaType.JSON : MediaType.APPLICATION_XML_UTF_8, bytes);
+        return LargeBodies.send(context, type(json), bytes);
+    }
+
+    private static MediaType type(boolean json) {
+        return json ? MediaType.JSON : MediaType.APPLICATION_XML_UTF_8;
     }
 }

@@ -1,141 +1,181 @@
 package dev.store.server.eureka;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.store.api.v1.Check;
+import dev.store.api.Limits;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.Port;
-import dev.store.api.v1.ReportedCheck;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 
-/** An instance as Eureka's clients register it. What Store has no place for is kept in metadata. */
+/** Translates a Eureka registration into an instance, as if it were the first. {@link Changing} merges it with an earlier one. */
 final class Registration {
-    /** Begins the names of metadata that only Eureka's clients see again. */
-    static final String OWN = "eureka.";
-
-    static final String STATUS = OWN + "status";
-    static final String OVERRIDE = OWN + "override";
-    static final String DIRTY = OWN + "lastDirtyTimestamp";
-    static final String RENEWAL = OWN + "renewalIntervalInSecs";
-    static final String DATACENTER = OWN + "dataCenter";
-
-    /** Fields that are kept as they are. */
-    static final List<String> KEPT = List.of(
-            "hostName",
-            "appGroupName",
-            "homePageUrl",
-            "statusPageUrl",
-            "healthCheckUrl",
-            "secureHealthCheckUrl",
-            "vipAddress",
-            "secureVipAddress",
-            "lastDirtyTimestamp");
-
-    static final String CHECK = "eureka";
     static final String PLAIN = "http";
     static final String SECURE = "https";
+    static final String AMAZON = "Amazon";
+    static final String AMAZON_CLASS = "com.netflix.appinfo.AmazonInfo";
+
+    /** Eureka's Java client cannot read a registry that has any other name. */
+    static final Set<String> DATACENTERS = Set.of("MyOwn", AMAZON, "Netflix");
+
+    static final long RENEWAL_SECONDS = 30;
+
+    private static final String AMAZON_ID = "instance-id";
     private static final long LEASE_SECONDS = 90;
+    private static final int DEFAULT_PORT = 7001;
+    private static final int DEFAULT_SECURE_PORT = 7002;
+    private static final int MAX_PORT = 65_535;
 
     private Registration() {}
 
-    /** The service of an application: other interfaces have it in small letters, as Spring's applications are called. */
+    /** The service of an application: its name in lower case, as Spring applications are usually named. */
     static String service(String application) {
         return application.toLowerCase(Locale.ROOT);
     }
 
     /**
-     * Reads a registration; the texts of refusals are Eureka's.
+     * Reads a registration. The messages for missing fields are Eureka's.
      *
-     * @param application that the path names
+     * @param body as {@link Forms} returns it
+     * @param application the name in the path
      */
     static Instance of(JsonNode body, String application) {
         JsonNode form = body.path("instance");
         if (!form.isObject()) {
             throw EurekaException.badRequest("Missing instance");
         }
-        String id = required(form, "instanceId", "Missing instanceId");
+        String id = id(form);
         String host = required(form, "hostName", "Missing hostname");
         String address = required(form, "ipAddr", "Missing ip address");
-        String name = required(form, "app", "Missing appName");
-        if (!name.equalsIgnoreCase(application)) {
-            throw EurekaException.badRequest(
-                    "Mismatched appName, expecting " + Text.shown(application) + " but was " + Text.shown(name));
+        String name = Shown.application(required(form, "app", "Missing appName"));
+        if (!name.equals(Shown.application(application))) {
+            throw EurekaException.badRequest("Mismatched appName, expecting "
+                    + Text.shown(Shown.application(application)) + " but was " + Text.shown(name));
         }
-        if (!form.path("dataCenterInfo").isObject()) {
-            throw EurekaException.badRequest("Missing dataCenterInfo");
-        }
-        Status status = Text.of(form, "status").isEmpty() ? Status.UP : Status.of(Text.of(form, "status"));
-        JsonNode lease = form.path("leaseInfo");
         Instance.Builder instance = Instance.newBuilder()
                 .setService(service(name))
                 .setNode(host)
                 .setId(id)
-                .setAddress(address)
-                .setTtlMs(leaseMillis(lease))
-                .setDraining(status == Status.OUT_OF_SERVICE)
-                .addChecks(Check.newBuilder()
-                        .setName(CHECK)
-                        .setReported(ReportedCheck.getDefaultInstance())
-                        .setInitial(status.health()));
-        addPort(instance, form.path("port"), PLAIN, true);
-        addPort(instance, form.path("securePort"), SECURE, false);
-        addMetadata(instance, form);
-        instance.putMetadata(STATUS, status.name());
-        put(instance, RENEWAL, Text.of(lease, "renewalIntervalInSecs"));
-        put(instance, DATACENTER, required(form.path("dataCenterInfo"), "name", "Missing dataCenterInfo Name"));
-        return instance.build();
+                .setAddress(address);
+        if (Text.of(form, "instanceId").isEmpty()) {
+            Fields.set(instance, Fields.INSTANCE_ID, form.hasNonNull("instanceId") ? "empty" : Fields.ABSENT);
+        }
+        Fields.set(instance, Fields.HOST_NAME, host);
+        addPort(instance, form, "port", false);
+        addPort(instance, form, "securePort", true);
+        Fields.putMetadata(instance, metadata(form));
+        addDataCenter(instance, form.path("dataCenterInfo"));
+        addLease(instance, form.path("leaseInfo"));
+        addOtherFields(instance, form);
+        return status(form).writeTo(instance).build();
     }
 
-    private static long leaseMillis(JsonNode lease) {
-        long seconds = Text.number(lease, "durationInSecs", LEASE_SECONDS);
-        return Duration.ofSeconds(seconds == 0 ? LEASE_SECONDS : seconds).toMillis();
+    /** The {@code instanceId}, else the id that Amazon gave to the machine, else the host name. */
+    private static String id(JsonNode form) {
+        String id = Text.of(form, "instanceId");
+        JsonNode dataCenter = form.path("dataCenterInfo");
+        if (id.isEmpty() && Text.of(dataCenter, "name").equals(AMAZON)) {
+            id = Text.of(dataCenter.path("metadata"), AMAZON_ID);
+        }
+        return id.isEmpty() ? required(form, "hostName", "Missing instanceId") : id;
     }
 
-    private static void addMetadata(Instance.Builder instance, JsonNode form) {
-        for (Map.Entry<String, JsonNode> entry : form.path("metadata").properties()) {
-            boolean ours = entry.getKey().startsWith(OWN) || entry.getKey().startsWith("@");
-            if (!ours && !entry.getValue().isNull()) {
-                instance.putMetadata(entry.getKey(), Text.of(form.path("metadata"), entry.getKey()));
+    private static StatusState status(JsonNode form) {
+        Status reported = form.hasNonNull("status") ? Status.of(Text.of(form, "status")) : Status.UP;
+        Status override = Status.UNKNOWN;
+        for (Map.Entry<String, JsonNode> field : form.properties()) {
+            // Clients send either spelling, or both. The later one counts.
+            boolean named =
+                    field.getKey().equals("overriddenStatus") || field.getKey().equals("overriddenstatus");
+            if (named && !field.getValue().isNull()) {
+                override = Status.of(Text.of(form, field.getKey()));
             }
         }
-        KEPT.forEach(field -> put(instance, OWN + field, Text.of(form, field)));
+        return StatusState.first(reported, override == Status.UNKNOWN ? null : override);
     }
 
-    private static void put(Instance.Builder instance, String name, String value) {
-        if (!value.isEmpty()) {
-            instance.putMetadata(name, value);
+    /** Eureka's clients see its default numbers too. Other interfaces see only enabled ports that the client named. */
+    private static void addPort(Instance.Builder instance, JsonNode form, String field, boolean secure) {
+        JsonNode port = form.path(field);
+        JsonNode flag = port.path("@enabled");
+        boolean enabled = flag.isMissingNode() ? !secure : flag.asBoolean();
+        long number = port.isObject() && !port.has("$") ? 0 : Text.number(form, field, 0);
+        boolean named = port.isObject() ? port.has("$") : form.hasNonNull(field);
+        Fields.set(instance, field, named ? number : secure ? DEFAULT_SECURE_PORT : DEFAULT_PORT);
+        Fields.set(instance, field + Fields.ENABLED, Boolean.toString(enabled));
+        if (enabled && number > MAX_PORT) {
+            throw EurekaException.badRequest(field + ": " + number + " (expected: at most " + MAX_PORT + ")");
+        }
+        if (enabled && number > 0) {
+            String name = secure ? SECURE : PLAIN;
+            instance.addPorts(
+                    Port.newBuilder().setName(name).setNumber((int) number).setProtocol(name));
         }
     }
 
-    private static void addPort(Instance.Builder instance, JsonNode port, String name, boolean unless) {
-        String enabled = Text.of(port, "@enabled");
-        long number = port.isObject() ? Text.number(port, "$", 0) : port.asLong(0);
-        if (number != 0 && (enabled.isEmpty() ? unless : enabled.equalsIgnoreCase("true"))) {
-            instance.addPorts(Port.newBuilder()
-                    .setName(name)
-                    .setNumber((int) Math.min(number, Integer.MAX_VALUE))
-                    .setProtocol(name));
+    private static void addDataCenter(Instance.Builder instance, JsonNode dataCenter) {
+        if (!dataCenter.isObject()) {
+            throw EurekaException.badRequest("Missing dataCenterInfo");
         }
+        String name = required(dataCenter, "name", "Missing dataCenterInfo Name");
+        if (!DATACENTERS.contains(name)) {
+            throw EurekaException.badRequest(
+                    "dataCenterInfo.name: \"" + Text.shown(name) + "\" (expected: MyOwn, Amazon or Netflix)");
+        }
+        Fields.set(instance, Fields.DATACENTER, name);
+        if (name.equals(AMAZON)) {
+            Map<String, String> metadata = metadata(dataCenter);
+            metadata.putIfAbsent(AMAZON_ID, instance.getId());
+            Fields.setAmazonMetadata(instance, metadata);
+        }
+    }
+
+    private static void addLease(Instance.Builder instance, JsonNode lease) {
+        long seconds = Text.number(lease, "durationInSecs", 0);
+        if (seconds > Limits.INSTANCE_TTL_MAX.toSeconds()) {
+            throw EurekaException.badRequest("leaseInfo.durationInSecs: " + seconds + " (expected: at most "
+                    + Limits.INSTANCE_TTL_MAX.toSeconds() + ")");
+        }
+        instance.setTtlMs(
+                Duration.ofSeconds(seconds > 0 ? seconds : LEASE_SECONDS).toMillis());
+        long renewal = Text.number(lease, Fields.RENEWAL, 0);
+        Fields.set(instance, Fields.RENEWAL, renewal > 0 ? Long.toString(renewal) : null);
+    }
+
+    private static void addOtherFields(Instance.Builder instance, JsonNode form) {
+        for (String field : Fields.VERBATIM) {
+            Fields.set(instance, field, form.hasNonNull(field) ? Text.of(form, field) : null);
+        }
+        String sid = Text.of(form, Fields.SID);
+        if (form.hasNonNull(Fields.SID) && !sid.equals("na") && !sid.equals("unknown")) {
+            Fields.set(instance, Fields.SID, sid);
+        }
+        if (form.hasNonNull(Fields.COUNTRY)) {
+            Fields.set(instance, Fields.COUNTRY, Text.number(form, Fields.COUNTRY, 0));
+        }
+        if (form.hasNonNull(Fields.DIRTY)) {
+            Fields.set(instance, Fields.DIRTY, Text.timestamp(form, Fields.DIRTY));
+        }
+    }
+
+    /** The field {@code metadata}, without the type marker that Eureka's Java client adds. */
+    private static Map<String, String> metadata(JsonNode parent) {
+        JsonNode map = parent.path("metadata");
+        Map<String, String> entries = new TreeMap<>();
+        for (Map.Entry<String, JsonNode> entry : map.properties()) {
+            entries.put(entry.getKey(), entry.getValue().isNull() ? "null" : Text.of(map, entry.getKey()));
+        }
+        entries.remove("@class");
+        return entries;
     }
 
     private static String required(JsonNode form, String field, String missing) {
         String text = Text.of(form, field);
-        if (text.isBlank()) {
+        if (text.isEmpty()) {
             throw EurekaException.badRequest(missing);
         }
         return text;
-    }
-
-    /** The same instance with what somebody has said of it over its head. */
-    static Instance keepOverride(Instance registered, Instance before) {
-        String override = before.getMetadataOrDefault(OVERRIDE, "");
-        return override.isEmpty()
-                ? registered
-                : registered.toBuilder()
-                        .putMetadata(OVERRIDE, override)
-                        .setDraining(Status.of(override) != Status.UP)
-                        .build();
     }
 }

@@ -5,67 +5,55 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.api.v1.CheckState;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.Port;
+import dev.store.server.records.Instances;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** An instance as Eureka shows it, whichever interface it was registered by. */
-final class Shown {
+/**
+ * An instance as Eureka shows it, whichever interface registered it.
+ *
+ * @param isProtected whether the service is protected, which is Store's form of self-preservation
+ */
+record Shown(InstanceState state, boolean isProtected) {
+    static final String ADDED = "ADDED";
+    static final String MODIFIED = "MODIFIED";
+    static final String DELETED = "DELETED";
+
     private static final String HEARTBEAT = "heartbeat";
-    private static final long RENEWAL_SECONDS = 30;
-
-    private final InstanceState state;
-    private final Instance instance;
-    private final boolean isProtected;
-
-    /** @param isProtected whether so few instances of the service live that nobody is taken for dead */
-    Shown(InstanceState state, boolean isProtected) {
-        this.state = state;
-        this.instance = state.getInstance();
-        this.isProtected = isProtected;
-    }
-
-    /** Tells it from the others of its application. Two nodes may have the same id where other interfaces register. */
-    static String id(Instance instance) {
-        return instance.containsMetadata(Registration.STATUS)
-                ? instance.getId()
-                : instance.getNode() + ":" + instance.getId();
-    }
 
     static String application(String service) {
         return service.toUpperCase(Locale.ROOT);
     }
 
     Instance instance() {
-        return instance;
+        return state.getInstance();
     }
 
-    private String own(String field, String unless) {
-        return instance.getMetadataOrDefault(Registration.OWN + field, unless);
+    /** The id within the application. Other interfaces allow the same id on several nodes, so their ids include the node. */
+    String id() {
+        Instance instance = instance();
+        return Fields.isEureka(instance) ? instance.getId() : instance.getNode() + ":" + instance.getId();
     }
 
-    /** What somebody has said over its head, else what it says itself, else what its checks say. */
+    InstanceRef ref() {
+        return Instances.ref(instance());
+    }
+
+    /** The status by Eureka's rules, except that an instance with an expired lease or a failed check is never {@code UP}. */
     Status status() {
-        String override = instance.getMetadataOrDefault(Registration.OVERRIDE, "");
-        if (!override.isEmpty()) {
-            return Status.of(override);
+        Status status = StatusState.of(instance()).shown();
+        if (status != Status.UP || state.getStatus() != HealthStatus.HEALTH_STATUS_CRITICAL) {
+            return status;
         }
-        if (instance.getDraining()) {
-            return Status.OUT_OF_SERVICE;
-        }
-        if (state.getStatus() != HealthStatus.HEALTH_STATUS_CRITICAL) {
-            return Status.UP;
-        }
-        Status said = Status.of(instance.getMetadataOrDefault(Registration.STATUS, Status.UP.name()));
-        if (said != Status.UP) {
-            return said;
-        }
-        // As Eureka preserves itself: where nearly all are silent, it is more likely the network than they.
-        return isProtected && onlySilent() ? Status.UP : Status.DOWN;
+        // Self-preservation: if nearly all leases expire, the network is the likelier cause.
+        return isProtected && onlyLeaseExpired() ? Status.UP : Status.DOWN;
     }
 
-    private boolean onlySilent() {
+    private boolean onlyLeaseExpired() {
         for (CheckState check : state.getChecksList()) {
             if (check.getStatus() == HealthStatus.HEALTH_STATUS_CRITICAL
                     && !check.getName().equals(HEARTBEAT)) {
@@ -75,77 +63,106 @@ final class Shown {
         return true;
     }
 
-    /** Whether callers find it by this name, one of several with commas between. */
+    /** Whether the name is in the comma-separated list of virtual addresses. For other interfaces, that is the service's name. */
     boolean hasVip(String name, boolean secure) {
-        String names = secure
-                ? own("secureVipAddress", "")
-                : own("vipAddress", instance.containsMetadata(Registration.STATUS) ? "" : instance.getService());
-        for (String each : names.split(",", -1)) {
-            if (each.strip().equalsIgnoreCase(name)) {
-                return true;
-            }
+        if (!Fields.isEureka(instance())) {
+            return !secure && instance().getService().equalsIgnoreCase(name);
         }
-        return false;
+        return List.of(Fields.get(instance(), secure ? Fields.SECURE_VIP : Fields.VIP, "")
+                        .split(",", -1))
+                .contains(name);
     }
 
-    /** @param action what became of it; {@code ADDED} in a list of all */
+    ObjectNode json() {
+        return json(MODIFIED.equals(Fields.get(instance(), Fields.ACTION)) ? MODIFIED : ADDED);
+    }
+
+    /** @param action the value of {@code actionType} */
     ObjectNode json(String action) {
+        Instance instance = instance();
         ObjectNode json = JsonNodeFactory.instance.objectNode();
-        json.put("instanceId", id(instance))
-                .put("hostName", own("hostName", instance.getAddress()))
+        String missingId = Fields.get(instance, Fields.INSTANCE_ID);
+        if (!Fields.ABSENT.equals(missingId)) {
+            json.put("instanceId", missingId == null ? id() : "");
+        }
+        json.put("hostName", Fields.get(instance, Fields.HOST_NAME, instance.getAddress()))
                 .put("app", application(instance.getService()))
-                .put("ipAddr", instance.getAddress())
-                .put("status", status().name())
-                .put("overriddenStatus", instance.getMetadataOrDefault(Registration.OVERRIDE, Status.UNKNOWN.name()));
-        json.set("port", port(false));
-        json.set("securePort", port(true));
-        json.put("countryId", 1);
-        json.putObject("dataCenterInfo")
-                .put("@class", "com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo")
-                .put("name", instance.getMetadataOrDefault(Registration.DATACENTER, "MyOwn"));
-        long renewal = RENEWAL_SECONDS;
-        String said = instance.getMetadataOrDefault(Registration.RENEWAL, "");
-        if (said.matches("[0-9]{1,9}")) {
-            renewal = Long.parseLong(said);
+                .put("ipAddr", instance.getAddress());
+        putIfPresent(json, Fields.SID);
+        Status override = StatusState.of(instance).override();
+        json.put("status", status().name())
+                .put("overriddenStatus", (override == null ? Status.UNKNOWN : override).name());
+        putPort(json, "port", false);
+        putPort(json, "securePort", true);
+        json.put(Fields.COUNTRY, (int) Fields.number(instance, Fields.COUNTRY, 1));
+        putDataCenter(json);
+        long changed = Math.max(
+                Fields.number(instance, Fields.UPDATED, 0), Math.max(state.getSinceMs(), state.getRegisteredAtMs()));
+        putLease(json, changed, action.equals(DELETED));
+        putMetadata(json, Fields.metadata(instance));
+        Fields.VERBATIM.forEach(field -> putIfPresent(json, field));
+        if (!Fields.isEureka(instance)) {
+            json.put(Fields.VIP, instance.getService());
         }
-        json.putObject("leaseInfo")
-                .put("renewalIntervalInSecs", renewal)
-                .put("durationInSecs", instance.getTtlMs() / 1_000)
-                .put("registrationTimestamp", state.getRegisteredAtMs())
-                .put("lastRenewalTimestamp", state.getSinceMs())
-                .put("evictionTimestamp", 0)
-                .put("serviceUpTimestamp", state.getRegisteredAtMs());
-        ObjectNode metadata = json.putObject("metadata");
-        for (Map.Entry<String, String> entry : instance.getMetadataMap().entrySet()) {
-            if (!entry.getKey().startsWith(Registration.OWN)) {
-                metadata.put(entry.getKey(), entry.getValue());
-            }
-        }
-        for (String field : Registration.KEPT) {
-            String value = own(field, field.equals("vipAddress") ? instance.getService() : "");
-            if (!value.isEmpty()) {
-                json.put(field, value);
-            }
-        }
-        String changed = Long.toString(Math.max(state.getSinceMs(), state.getRegisteredAtMs()));
         return json.put("isCoordinatingDiscoveryServer", "false")
-                .put("lastUpdatedTimestamp", changed)
-                .put("lastDirtyTimestamp", own("lastDirtyTimestamp", changed))
-                .put("actionType", action);
+                .put(Fields.UPDATED, Long.toString(changed))
+                .put(Fields.DIRTY, Long.toString(Fields.number(instance, Fields.DIRTY, changed)))
+                .put(Fields.ACTION, action);
     }
 
-    private ObjectNode port(boolean secure) {
-        Port found = null;
-        for (Port port : instance.getPortsList()) {
-            boolean fits = port.getProtocol().equals(Registration.SECURE)
+    private void putIfPresent(ObjectNode json, String field) {
+        String value = Fields.get(instance(), field);
+        if (value != null) {
+            json.put(field, value);
+        }
+    }
+
+    private void putPort(ObjectNode json, String field, boolean secure) {
+        int number = 0;
+        for (Port port : instance().getPortsList()) {
+            boolean isSecure = port.getProtocol().equals(Registration.SECURE)
                     || port.getName().equals(Registration.SECURE);
-            if (found == null && fits == secure) {
-                found = port;
+            if (number == 0 && isSecure == secure) {
+                number = port.getNumber();
             }
         }
-        return JsonNodeFactory.instance
-                .objectNode()
-                .put("$", found == null ? 0 : found.getNumber())
-                .put("@enabled", Boolean.toString(found != null));
+        String enabled = Fields.get(instance(), field + Fields.ENABLED);
+        json.putObject(field)
+                .put("$", (int) Fields.number(instance(), field, number))
+                .put("@enabled", Boolean.toString(enabled == null ? number != 0 : Boolean.parseBoolean(enabled)));
+    }
+
+    private void putDataCenter(ObjectNode json) {
+        String name = Fields.get(instance(), Fields.DATACENTER, "");
+        ObjectNode dataCenter = json.putObject("dataCenterInfo");
+        if (name.equals(Registration.AMAZON)) {
+            ObjectNode metadata = dataCenter
+                    .put("@class", Registration.AMAZON_CLASS)
+                    .put("name", name)
+                    .putObject("metadata");
+            Fields.amazonMetadata(instance()).forEach(metadata::put);
+        } else {
+            dataCenter
+                    .put("@class", "com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo")
+                    .put("name", Registration.DATACENTERS.contains(name) ? name : "MyOwn");
+        }
+    }
+
+    private void putLease(ObjectNode json, long changed, boolean deleted) {
+        json.putObject("leaseInfo")
+                .put(Fields.RENEWAL, (int) Fields.number(instance(), Fields.RENEWAL, Registration.RENEWAL_SECONDS))
+                .put("durationInSecs", instance().getTtlMs() / 1_000)
+                .put("registrationTimestamp", state.getRegisteredAtMs())
+                .put("lastRenewalTimestamp", changed)
+                .put("evictionTimestamp", deleted ? changed : 0)
+                .put(Fields.SERVICE_UP, Fields.number(instance(), Fields.SERVICE_UP, state.getRegisteredAtMs()));
+    }
+
+    private static void putMetadata(ObjectNode json, Map<String, String> entries) {
+        ObjectNode metadata = json.putObject("metadata");
+        entries.forEach(metadata::put);
+        if (entries.isEmpty()) {
+            metadata.put("@class", "java.util.Collections$EmptyMap");
+        }
     }
 }

@@ -1,9 +1,9 @@
 package dev.store.server.eureka;
 
 import dev.store.api.v1.HealthStatus;
-import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
-/** How an instance is, in Eureka's words. */
+/** The status of an instance in Eureka. */
 enum Status {
     UP,
     DOWN,
@@ -11,19 +11,37 @@ enum Status {
     OUT_OF_SERVICE,
     UNKNOWN;
 
-    /** The status of that name; like Eureka's own clients, takes any other word for {@link #UNKNOWN}. */
+    /** The status in a registration. Eureka reads any other word as {@link #UNKNOWN}. */
     static Status of(String text) {
+        Status status = named(text);
+        return status == null ? UNKNOWN : status;
+    }
+
+    /** The status in the query parameter {@code value}, which must be exact. */
+    static Status ofParameter(String text) {
+        Status status = named(text);
+        if (status == null) {
+            throw EurekaException.badRequest(
+                    "value: \"" + Text.shown(text) + "\" (expected: UP, DOWN, STARTING, OUT_OF_SERVICE or UNKNOWN)");
+        }
+        return status;
+    }
+
+    private static @Nullable Status named(String text) {
         for (Status status : values()) {
-            if (status.name().equals(text.toUpperCase(Locale.ROOT))) {
+            if (status.name().equals(text)) {
                 return status;
             }
         }
-        return UNKNOWN;
+        return null;
+    }
+
+    /** Whether an instance with this status is able to serve. */
+    boolean isHealthy() {
+        return this == UP || this == OUT_OF_SERVICE;
     }
 
     HealthStatus health() {
-        return this == UP || this == OUT_OF_SERVICE
-                ? HealthStatus.HEALTH_STATUS_PASSING
-                : HealthStatus.HEALTH_STATUS_CRITICAL;
+        return isHealthy() ? HealthStatus.HEALTH_STATUS_PASSING : HealthStatus.HEALTH_STATUS_CRITICAL;
     }
 }

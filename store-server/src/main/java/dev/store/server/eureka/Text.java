@@ -1,13 +1,11 @@
 package dev.store.server.eureka;
 
+import com.fasterxml.jackson.core.io.NumberInput;
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.store.api.v1.Instance;
-import java.util.regex.Pattern;
 
 /** Values of forms: Eureka's clients write numbers as texts and the other way round, and nulls for what they do not know. */
 final class Text {
     private static final int SHOWN = 64;
-    private static final Pattern TIME = Pattern.compile("[0-9]{1,18}");
 
     private Text() {}
 
@@ -21,27 +19,24 @@ final class Text {
             return value.path("$").asText();
         }
         if (!value.isValueNode()) {
-            throw EurekaException.badRequest(field + ": " + shown(value.toString()) + " (expected: a text)");
+            throw EurekaException.badRequest(shown(field) + ": " + shown(value.toString()) + " (expected: a text)");
         }
         return value.asText();
     }
 
-    /** A field as a number. */
+    /** A field as a 32-bit integer. */
     static long number(JsonNode form, String field, long unless) {
         String text = of(form, field);
         try {
-            return text.isEmpty() ? unless : Math.max(0, Math.min(Integer.MAX_VALUE, Long.parseLong(text)));
+            return text.isEmpty() ? unless : Integer.parseInt(text.strip());
         } catch (NumberFormatException e) {
-            throw EurekaException.badRequest(field + ": " + shown(text) + " (expected: a number)");
+            throw EurekaException.badRequest(field + ": " + shown(text) + " (expected: a 32-bit integer)");
         }
     }
 
-    /** Whether a time that a caller names is after the one that an instance was registered with. */
-    static boolean isLater(String time, Instance instance, String entry) {
-        String known = instance.getMetadataOrDefault(entry, "");
-        return TIME.matcher(time).matches()
-                && TIME.matcher(known).matches()
-                && Long.parseLong(time) > Long.parseLong(known);
+    /** A field as milliseconds since 1970. As in Eureka, a fraction is dropped, and anything but a number is 0. */
+    static long timestamp(JsonNode form, String field) {
+        return NumberInput.parseAsLong(of(form, field), 0);
     }
 
     /** What a caller has sent, shortened and without what moves a cursor. */

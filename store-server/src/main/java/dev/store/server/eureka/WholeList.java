@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The list of all applications, written once for all who ask until something changes. */
+/** A cache of an encoded list of applications, which all clients share until the list changes. */
 final class WholeList {
     private final LongSupplier version;
     private final Supplier<ObjectNode> list;

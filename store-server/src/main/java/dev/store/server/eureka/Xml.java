@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.ByteArrayInputStream;
 import java.util.Map;
-import java.util.regex.Pattern;
 import javax.xml.XMLConstants;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
@@ -16,13 +15,15 @@ import javax.xml.stream.XMLStreamReader;
 /** XML as the tree that Eureka's JSON has: attributes are fields that begin with {@code @}, and text beside them is {@code $}. */
 final class Xml {
     private static final int MAX_DEPTH = 16;
-    private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_.-]*");
+    private static final String METADATA = "metadata";
 
     private Xml() {}
 
     /** The tree of a document, with the name of its first element as its only field. No document has others read. */
     static JsonNode read(byte[] document) {
         XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
+        // A colon in the name of a metadata entry is no namespace prefix.
+        factory.setProperty(XMLInputFactory.IS_NAMESPACE_AWARE, false);
         factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
         factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
         factory.setProperty(XMLConstants.ACCESS_EXTERNAL_DTD, "");
@@ -53,7 +54,10 @@ final class Xml {
         StringBuilder text = new StringBuilder();
         while (true) {
             switch (reader.next()) {
-                case XMLStreamConstants.START_ELEMENT -> fields.set(reader.getLocalName(), element(reader, depth + 1));
+                case XMLStreamConstants.START_ELEMENT -> {
+                    String name = reader.getLocalName();
+                    fields.set(name, name.equals(METADATA) ? metadata(reader) : element(reader, depth + 1));
+                }
                 case XMLStreamConstants.CHARACTERS, XMLStreamConstants.CDATA -> text.append(reader.getText());
                 case XMLStreamConstants.END_ELEMENT -> {
                     String said = text.toString().strip();
@@ -74,6 +78,17 @@ final class Xml {
         }
     }
 
+    /** Reads a map of strings. Its names are escaped, and white space in its values counts. */
+    private static JsonNode metadata(XMLStreamReader reader) throws XMLStreamException {
+        ObjectNode entries = JsonNodeFactory.instance.objectNode();
+        while (reader.next() != XMLStreamConstants.END_ELEMENT) {
+            if (reader.isStartElement()) {
+                entries.put(XmlNames.decode(reader.getLocalName()), reader.getElementText());
+            }
+        }
+        return entries;
+    }
+
     /** Writes a tree whose only field is the name of the first element. */
     static String write(JsonNode root) {
         StringBuilder xml = new StringBuilder(1_024);
@@ -86,8 +101,8 @@ final class Xml {
             value.forEach(each -> write(xml, name, each));
             return;
         }
-        if (!NAME.matcher(name).matches()) {
-            // Metadata may have names that no element can have.
+        if (name.equals(METADATA)) {
+            writeMetadata(xml, value);
             return;
         }
         xml.append('<').append(name);
@@ -106,13 +121,31 @@ final class Xml {
                 if (field.getKey().equals("$")) {
                     escape(xml, field.getValue().asText());
                 } else if (!field.getKey().startsWith("@")) {
-                    write(xml, field.getKey(), field.getValue());
+                    write(xml, elementName(field.getKey()), field.getValue());
                 }
             }
         } else {
             escape(xml, value.asText());
         }
         xml.append("</").append(name).append('>');
+    }
+
+    private static String elementName(String field) {
+        return field.equals("overriddenStatus") ? "overriddenstatus" : field;
+    }
+
+    private static void writeMetadata(StringBuilder xml, JsonNode entries) {
+        xml.append(entries.has("@class") ? "<metadata class=\"java.util.Collections$EmptyMap\">" : "<metadata>");
+        for (Map.Entry<String, JsonNode> entry : entries.properties()) {
+            // No element can have an empty name.
+            if (!entry.getKey().isEmpty() && !entry.getKey().equals("@class")) {
+                String name = XmlNames.encode(entry.getKey());
+                xml.append('<').append(name).append('>');
+                escape(xml, entry.getValue().asText());
+                xml.append("</").append(name).append('>');
+            }
+        }
+        xml.append("</metadata>");
     }
 
     private static void escape(StringBuilder xml, String text) {
@@ -122,6 +155,7 @@ final class Xml {
                 case '>' -> xml.append("&gt;");
                 case '&' -> xml.append("&amp;");
                 case '"' -> xml.append("&quot;");
+                case '\r' -> xml.append("&#xd;");
                 default -> {
                     boolean allowed = point == '\t'
                             || point == '\n'

@@ -18,7 +18,7 @@ class FormsFuzzTest {
     private static final String XML = """
             <?xml version="1.0"?><instance><instanceId>i</instanceId><hostName>h</hostName><app>A</app>
             <ipAddr>10.0.0.1</ipAddr><port enabled="true">80</port><dataCenterInfo class="x"><name>MyOwn</name>
-            </dataCenterInfo><metadata><a>b &amp; c</a></metadata></instance>""";
+            </dataCenterInfo><metadata><a>b &amp; c</a><d__e_.0020f>g</d__e_.0020f></metadata></instance>""";
 
     @Test
     void registrationsAreTakenOrRefused() {
