@@ -21,7 +21,9 @@ record AskedName(Kind kind, Name domain, String namespace, List<String> words, S
     enum Kind {
         /** The domain itself. */
         DOMAIN,
-        /** There are names below it, and that is all. */
+        /** The name in the domain's NS and SOA records. */
+        NAME_SERVER,
+        /** An empty non-terminal: it has no records, but valid names end in it. */
         BRANCH,
         SERVICE,
         /** A service of which only instances with a tag are wanted, which is the first word. */
@@ -32,9 +34,14 @@ record AskedName(Kind kind, Name domain, String namespace, List<String> words, S
         NOTHING
     }
 
+    static final String DEFAULT = "default";
+    static final String NAME_SERVER = "ns";
+
+    /** Consul includes the datacenter in the names that it generates. */
+    static final Name CONSUL_ORIGIN = Name.fromConstantString("dc1.consul.");
+
     private static final Set<String> DOMAINS = Set.of("store", "consul");
     private static final String TCP = "_tcp";
-    private static final String DEFAULT = "default";
 
     /** What a name means; null if it lies in no domain of ours. */
     static @Nullable AskedName of(Name name) {
@@ -61,8 +68,30 @@ record AskedName(Kind kind, Name domain, String namespace, List<String> words, S
         boolean pair = labels.size() >= 2 && isMarked(labels.get(0)) && isMarked(labels.get(1));
         String namespace = pair ? namespace(labels.subList(2, last)) : null;
         return namespace == null
-                ? new AskedName(Kind.NOTHING, domain, DEFAULT, labels, "")
+                ? new AskedName(withoutKindWord(labels), domain, DEFAULT, labels, "")
                 : of(Kind.SERVICE, domain, namespace, labels.subList(0, 2));
+    }
+
+    /** Resolvers that minimize queries (RFC 9156) ask for each suffix of a name, and may give up at the first NXDOMAIN. */
+    private static Kind withoutKindWord(List<String> labels) {
+        List<String> rest = labels.subList(1, labels.size());
+        boolean ns = labels.get(0).equalsIgnoreCase(NAME_SERVER);
+        if (ns && rest.isEmpty()) {
+            return Kind.NAME_SERVER;
+        }
+        boolean suffix = namespace(labels) != null
+                || (ns && isDatacenter(rest))
+                || (isMarked(labels.get(0)) && namespace(rest) != null);
+        return suffix ? Kind.BRANCH : Kind.NOTHING;
+    }
+
+    boolean isConsul() {
+        return CONSUL_ORIGIN.subdomain(domain);
+    }
+
+    /** The name below which the targets of SRV records are. */
+    Name origin() {
+        return isConsul() ? CONSUL_ORIGIN : domain;
     }
 
     private static AskedName of(Kind kind, Name domain, String namespace, List<String> words) {
@@ -97,15 +126,18 @@ record AskedName(Kind kind, Name domain, String namespace, List<String> words, S
     private static @Nullable String namespace(List<String> after) {
         boolean named = after.size() >= 2 && after.get(1).equalsIgnoreCase("ns");
         List<String> rest = named ? after.subList(2, after.size()) : after;
-        boolean datacenter =
-                rest.size() <= 1 || (rest.size() == 2 && rest.get(1).equalsIgnoreCase("dc"));
-        if (!datacenter) {
+        if (!isDatacenter(rest)) {
             return null;
         }
         return named ? after.get(0).toLowerCase(Locale.ROOT) : DEFAULT;
     }
 
-    private static boolean isMarked(String label) {
+    private static boolean isDatacenter(List<String> labels) {
+        return labels.size() <= 1 || (labels.size() == 2 && labels.get(1).equalsIgnoreCase("dc"));
+    }
+
+    /** Whether a label starts with an underscore, as those of RFC 2782 do. */
+    static boolean isMarked(String label) {
         return label.length() > 1 && label.charAt(0) == '_';
     }
 

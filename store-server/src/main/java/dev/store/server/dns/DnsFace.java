@@ -1,13 +1,17 @@
 package dev.store.server.dns;
 
+import dev.store.raft.NamedThreads;
 import dev.store.server.face.Core;
 import dev.store.server.face.Face;
 import dev.store.server.face.Ports;
 import dev.store.server.metrics.Figures;
 import dev.store.server.records.KnownServices;
 import dev.store.server.settings.DnsSettings;
-import dev.store.server.settings.Endpoint;
+import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +22,11 @@ public final class DnsFace implements Face {
 
     private final KnownServices services;
     private final QueryFigures figures = new QueryFigures();
+    private final HostLookups hosts = new HostLookups(InetAddress::getAllByName);
+
+    /** Queries wait for this thread. The node's background thread would not do: it can wait minutes for a compaction. */
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(new NamedThreads("store-dns"));
+
     private volatile @Nullable DnsPort port;
 
     public DnsFace(KnownServices services) {
@@ -30,12 +39,14 @@ public final class DnsFace implements Face {
         if (settings.listen().isEmpty()) {
             return;
         }
-        Names names = new Names(services, core.threads().background(), System::nanoTime);
-        Zone zone = new Zone(names, core.gate(), () -> core.records().reached() >= 0, settings.ttl());
-        Endpoint listen = settings.listen().get();
+        Names names = new Names(
+                services, () -> Members.asService(core.replica().info().members()), thread, System::nanoTime);
+        Zone zone = new Zone(names, hosts, core.gate(), () -> core.records().reached() >= 0, settings.ttl());
+        Responder responder = new Responder(zone, figures);
+        EventLoopGroup loops = core.threads().eventLoops();
+        UdpSockets udp = new UdpSockets(responder, loops, thread, UdpSockets::interfaceAddresses, System::nanoTime);
         try {
-            port = DnsPort.open(
-                    listen, new Responder(zone, figures), core.threads().eventLoops());
+            port = DnsPort.open(settings.listen().get(), responder, loops, udp);
         } catch (IOException e) {
             if (settings.chosen()) {
                 throw e;
@@ -60,5 +71,7 @@ public final class DnsFace implements Face {
     @Override
     public void close() {
         stop();
+        thread.shutdown();
+        hosts.close();
     }
 }

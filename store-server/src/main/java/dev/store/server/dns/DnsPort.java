@@ -2,7 +2,6 @@ package dev.store.server.dns;
 
 import dev.store.server.edge.SocketBuffers;
 import dev.store.server.settings.Endpoint;
-import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -14,8 +13,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.socket.DatagramPacket;
-import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.codec.LengthFieldPrepender;
@@ -24,13 +21,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One port for UDP and TCP. */
 final class DnsPort implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(DnsPort.class);
-
     /** A query is a name of at most 255 bytes and little more. */
     private static final int MAX_QUERY_BYTES = 4_096;
 
@@ -38,13 +31,10 @@ final class DnsPort implements AutoCloseable {
     private static final int MAX_CONNECTIONS = 1_000;
     private static final int IDLE_SECONDS = 30;
 
-    /** Queries that come while a thread is busy wait here. */
-    private static final int WAITING_BYTES = 1 << 20;
-
     private final Channel tcp;
-    private final Channel udp;
+    private final UdpSockets udp;
 
-    private DnsPort(Channel tcp, Channel udp) {
+    private DnsPort(Channel tcp, UdpSockets udp) {
         this.tcp = tcp;
         this.udp = udp;
     }
@@ -54,7 +44,8 @@ final class DnsPort implements AutoCloseable {
      *
      * @throws IOException if the address cannot be listened on
      */
-    static DnsPort open(Endpoint listen, Responder responder, EventLoopGroup eventLoops) throws IOException {
+    static DnsPort open(Endpoint listen, Responder responder, EventLoopGroup eventLoops, UdpSockets udp)
+            throws IOException {
         AtomicInteger connections = new AtomicInteger();
         Channel tcp = bound(
                 listen,
@@ -71,15 +62,7 @@ final class DnsPort implements AutoCloseable {
                         .bind(new InetSocketAddress(listen.host(), listen.port())));
         try {
             int port = ((InetSocketAddress) tcp.localAddress()).getPort();
-            Channel udp = bound(
-                    listen,
-                    new Bootstrap()
-                            .group(eventLoops)
-                            .channel(NioDatagramChannel.class)
-                            .option(ChannelOption.ALLOCATOR, SocketBuffers.ofProcess())
-                            .option(ChannelOption.SO_RCVBUF, WAITING_BYTES)
-                            .handler(new Packets(responder))
-                            .bind(new InetSocketAddress(listen.host(), port)));
+            bound(listen, udp.open(new InetSocketAddress(listen.host(), port)));
             return new DnsPort(tcp, udp);
         } catch (IOException e) {
             tcp.close().awaitUninterruptibly();
@@ -113,43 +96,13 @@ final class DnsPort implements AutoCloseable {
 
     /** The port that is open. */
     int port() {
-        return ((InetSocketAddress) udp.localAddress()).getPort();
+        return ((InetSocketAddress) tcp.localAddress()).getPort();
     }
 
     @Override
     public void close() {
-        udp.close().awaitUninterruptibly();
+        udp.close();
         tcp.close().awaitUninterruptibly();
-    }
-
-    /** Queries by UDP. */
-    private static final class Packets extends SimpleChannelInboundHandler<DatagramPacket> {
-        private final Responder responder;
-
-        Packets(Responder responder) {
-            this.responder = responder;
-        }
-
-        @Override
-        protected void channelRead0(ChannelHandlerContext context, DatagramPacket packet) {
-            InetSocketAddress from = packet.sender();
-            var unused = responder
-                    .answer(ByteBufUtil.getBytes(packet.content()), from.getAddress(), true)
-                    .thenAccept(answer -> send(context, answer, from));
-        }
-
-        private static void send(ChannelHandlerContext context, byte @Nullable [] answer, InetSocketAddress to) {
-            if (answer != null) {
-                var unused = context.writeAndFlush(
-                        new DatagramPacket(Unpooled.wrappedBuffer(answer), to), context.voidPromise());
-            }
-        }
-
-        @Override
-        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            // Somebody could not be answered. The port is for all.
-            LOG.debug("an answer by UDP failed", cause);
-        }
     }
 
     /** Queries by TCP, each behind its length. Whoever does not read is not heard any more. */
@@ -163,8 +116,9 @@ final class DnsPort implements AutoCloseable {
         @Override
         protected void channelRead0(ChannelHandlerContext context, ByteBuf query) {
             InetSocketAddress from = (InetSocketAddress) context.channel().remoteAddress();
+            InetSocketAddress local = (InetSocketAddress) context.channel().localAddress();
             var unused = responder
-                    .answer(ByteBufUtil.getBytes(query), from.getAddress(), false)
+                    .answer(ByteBufUtil.getBytes(query), from.getAddress(), local.getAddress(), false)
                     .thenAccept(answer -> send(context, answer));
         }
 

@@ -16,9 +16,11 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.TextParseException;
 import org.xbill.DNS.Type;
 
-/** Where an instance runs: an address, or the name of a host, which somebody else's DNS knows. */
+/** The address of an instance or node: an IP address, or a host name. */
 final class Host {
-    static final int IPV4_BYTES = 4;
+    private static final int IPV4_DIGITS = 8;
+    private static final int IPV6_DIGITS = 32;
+    private static final int MAX_NAME_CHARACTERS = 253;
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,63}(\\.[A-Za-z0-9_-]{1,63})*\\.?");
 
     private final @Nullable InetAddress address;
@@ -29,31 +31,50 @@ final class Host {
         this.text = text;
     }
 
-    /** The host at which something was registered; null if DNS has no way to tell it. */
+    static Host of(InetAddress address) {
+        return new Host(address, "");
+    }
+
+    /** Parses a registered address; null if DNS cannot express it. */
     static @Nullable Host at(String text) {
-        byte[] address = NetUtil.createByteArrayFromIpAddressString(text);
+        InetAddress address = parseAddress(text);
         if (address != null) {
             return of(address);
         }
-        return text.length() <= 253 && NAME.matcher(text).matches() ? new Host(null, text) : null;
+        return isName(text) ? new Host(null, text) : null;
     }
 
-    /** The host whose address is written in hexadecimal digits; null if it is none. */
+    /** Null if the text is no IP address. */
+    static @Nullable InetAddress parseAddress(String text) {
+        byte[] address = NetUtil.createByteArrayFromIpAddressString(text);
+        return address == null ? null : address(address);
+    }
+
+    static boolean isName(String text) {
+        return text.length() <= MAX_NAME_CHARACTERS && NAME.matcher(text).matches();
+    }
+
+    /** Parses an IP address in hexadecimal digits; null if it is none. */
     static @Nullable Host ofDigits(String digits) {
+        boolean valid = (digits.length() == IPV4_DIGITS || digits.length() == IPV6_DIGITS)
+                && digits.chars().allMatch(HexFormat::isHexDigit);
+        return valid ? of(address(HexFormat.of().parseHex(digits))) : null;
+    }
+
+    private static InetAddress address(byte[] bytes) {
         try {
-            return digits.length() == 2 * IPV4_BYTES || digits.length() == 32
-                    ? of(HexFormat.of().parseHex(digits))
-                    : null;
-        } catch (IllegalArgumentException e) {
-            return null;
+            return InetAddress.getByAddress(bytes);
+        } catch (UnknownHostException e) {
+            throw new IllegalStateException("an address has 4 or 16 bytes", e);
         }
     }
 
-    private static Host of(byte[] address) {
+    /** The name of some labels below an origin; null if it is invalid or too long. */
+    static @Nullable Name name(String labels, Name origin) {
         try {
-            return new Host(InetAddress.getByAddress(address), "");
-        } catch (UnknownHostException e) {
-            throw new IllegalStateException("an address has 4 or 16 bytes", e);
+            return isName(labels) ? Name.fromString(labels, origin) : null;
+        } catch (TextParseException e) {
+            return null;
         }
     }
 
@@ -61,36 +82,32 @@ final class Host {
         return address != null;
     }
 
-    /** The name by which others reach it: one of ours that says the address, or its own. */
-    Name name(Name domain) {
-        try {
-            return address == null
-                    ? Name.fromString(text, Name.root)
-                    : Name.fromString(HexFormat.of().formatHex(address.getAddress()) + ".addr", domain);
-        } catch (TextParseException e) {
-            throw new IllegalStateException("the name of a host was looked at before", e);
+    /** The host name, or for an IP address the name below {@code origin} that spells it. */
+    Name name(Name origin) {
+        Name name = address == null
+                ? name(text, Name.root)
+                : name(HexFormat.of().formatHex(address.getAddress()) + ".addr", origin);
+        if (name == null) {
+            throw new IllegalStateException("the host name was validated before: " + text);
         }
+        return name;
     }
 
-    /** Its address as a record; null if the type is not of its address. */
+    /** The A or AAAA record; null for a host name, and if the type is that of the other address family. */
     @Nullable
     Record record(Name name, int type, long ttl) {
         if (address == null) {
             return null;
         }
-        boolean old = address instanceof Inet4Address;
-        if (type != Type.ANY && type != (old ? Type.A : Type.AAAA)) {
+        boolean ipv4 = address instanceof Inet4Address;
+        if (type != Type.ANY && type != (ipv4 ? Type.A : Type.AAAA)) {
             return null;
         }
-        return old ? new ARecord(name, DClass.IN, ttl, address) : new AAAARecord(name, DClass.IN, ttl, address);
+        return ipv4 ? new ARecord(name, DClass.IN, ttl, address) : new AAAARecord(name, DClass.IN, ttl, address);
     }
 
-    /** Sends who asks for a name on to this host. */
-    Record alias(Name name, Name domain, long ttl) {
-        return new CNAMERecord(name, DClass.IN, ttl, name(domain));
-    }
-
-    int addressBytes() {
-        return address == null ? 0 : address.getAddress().length;
+    /** The CNAME record that points to this host name. */
+    Record alias(Name name, long ttl) {
+        return new CNAMERecord(name, DClass.IN, ttl, name(Name.root));
     }
 }

@@ -1,12 +1,16 @@
 package dev.store.server.dns;
 
+import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.Port;
+import dev.store.server.records.Instances;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -16,44 +20,48 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Type;
 
-/** Instances as records: in another order each time, and as many as the answer has room for. */
+/** Adds the records of a service's instances to a reply: in random order, and as many as fit. */
 final class HostRecords {
     private static final int PRIORITY = 1;
-    private static final int DEFAULT_WEIGHT = 100;
+    private static final int MAX_SRV_WEIGHT = 65_535;
 
-    /** Priority, weight and port. */
-    private static final int SRV_BYTES = 6;
-
-    private final Reply reply;
+    private final Query query;
     private final AskedName asked;
-    private final int type;
     private final long ttl;
-    private final Set<Record> told = new HashSet<>();
-    private final List<Host> targets = new ArrayList<>();
-    private @Nullable Host named;
-    private boolean addresses;
+    private final boolean nodeNames;
+    private final Set<Record> added = new HashSet<>();
+    private final Map<Name, Host> targets = new LinkedHashMap<>();
+    private @Nullable Host alias;
+    private int weightDivisor = 1;
 
-    private HostRecords(Reply reply, AskedName asked, int type, long ttl) {
-        this.reply = reply;
+    /** @param nodeNames whether an SRV record may point to the name of a node */
+    HostRecords(Query query, AskedName asked, long ttl, boolean nodeNames) {
+        this.query = query;
         this.asked = asked;
-        this.type = type;
         this.ttl = ttl;
+        this.nodeNames = nodeNames;
     }
 
-    /** Adds those of the wanted type to an answer. */
-    static void add(Reply reply, AskedName asked, int type, long ttl, List<InstanceState> instances) {
-        HostRecords records = new HostRecords(reply, asked, type, ttl);
+    /** Adds the records, and returns the host names that they point to. */
+    List<Name> add(List<InstanceState> instances) {
+        if (query.type() == Type.SRV) {
+            weightDivisor = weightDivisor(instances);
+        }
         List<InstanceState> rest = new ArrayList<>(instances);
         boolean room = true;
         for (int i = 0; i < rest.size() && room; i++) {
-            // Of many instances only those are drawn that fit.
+            // Shuffles only as many instances as fit.
             Collections.swap(rest, i, ThreadLocalRandom.current().nextInt(i, rest.size()));
-            room = records.add(rest.get(i).getInstance());
+            room = add(rest.get(i));
         }
-        records.end();
+        return query.type() == Type.SRV ? addTargetAddresses() : addAlias();
     }
 
-    /** The port that callers want; null if the instance has none such. One without a name may be any. */
+    static boolean isFromConsul(InstanceState state) {
+        return state.getFromInterface().equals("consul");
+    }
+
+    /** The port with a name or protocol; null if the instance has none. A port without either matches any name. */
     static @Nullable Port port(Instance instance, String wanted) {
         if (wanted.isEmpty()) {
             return instance.getPortsCount() == 0 ? null : instance.getPorts(0);
@@ -69,46 +77,90 @@ final class HostRecords {
         return null;
     }
 
-    private boolean add(Instance instance) {
-        Host host = Host.at(instance.getAddress());
+    private boolean add(InstanceState state) {
+        Instance instance = state.getInstance();
+        String address = TaggedAddresses.choose(
+                instance, query.type(), Instances.hasOwnAddress(instance) ? instance.getAddress() : "");
+        Host host = Host.at(address);
+        boolean ofNode = false;
+        // As in Consul, an address that is the queried name itself stands for the node's address.
+        if (address.isEmpty()
+                || (host != null && !host.isAddress() && host.name(Name.root).equals(query.name()))) {
+            String nodeAddress = Instances.nodeAddress(state);
+            String chosen = TaggedAddresses.choose(state.getNode().getInstance(), query.type(), nodeAddress);
+            host = Host.at(chosen);
+            ofNode = chosen.equals(nodeAddress);
+        }
         if (host == null) {
             return true;
         }
-        addresses |= host.isAddress();
-        if (type == Type.SRV) {
-            Port port = port(instance, asked.port());
-            return port == null || service(host, port.getNumber(), instance.getWeight());
+        if (query.type() == Type.SRV) {
+            return addService(state, host, ofNode);
         }
         if (!host.isAddress()) {
-            named = host;
+            alias = host;
         }
-        Record record = host.record(reply.name(), type, ttl);
-        return record == null || !told.add(record) || reply.answer(record, host.addressBytes());
+        Record record = host.record(query.name(), query.type(), ttl);
+        return record == null || !added.add(record) || query.add(record);
     }
 
-    private boolean service(Host host, int port, int weight) {
-        Name target = host.name(asked.domain());
-        Record record = new SRVRecord(
-                reply.name(), DClass.IN, ttl, PRIORITY, weight == 0 ? DEFAULT_WEIGHT : weight, port, target);
-        if (!told.add(record)) {
+    private boolean addService(InstanceState state, Host host, boolean ofNode) {
+        Port port = port(state.getInstance(), asked.port());
+        if (port == null && !isFromConsul(state)) {
             return true;
         }
-        targets.add(host);
-        return reply.answer(record, SRV_BYTES + target.length());
+        Name node = nodeNames && ofNode && host.isAddress()
+                ? Host.name(Instances.host(state.getInstance()) + ".node", asked.origin())
+                : null;
+        Name target = node == null ? host.name(asked.origin()) : node;
+        int weight = weight(state);
+        int scaled = weight == 0 ? 0 : Math.max(1, weight / weightDivisor);
+        Record record = new SRVRecord(
+                query.name(), DClass.IN, ttl, PRIORITY, scaled, port == null ? 0 : port.getNumber(), target);
+        if (!added.add(record)) {
+            return true;
+        }
+        boolean fits = query.add(record);
+        if (fits) {
+            targets.put(target, host);
+        }
+        return fits;
     }
 
-    private void end() {
-        for (Host target : targets) {
-            Record address = target.record(target.name(asked.domain()), Type.ANY, ttl);
-            if (address != null && told.add(address) && !reply.more(address, target.addressBytes())) {
-                return;
+    /** On Store's scale, on which Consul's weight 1 is 100. */
+    private static int weight(InstanceState state) {
+        Instance instance = state.getInstance();
+        if (isFromConsul(state) && state.getStatus() == HealthStatus.HEALTH_STATUS_WARNING) {
+            return Instances.consulWeight(instance, true) * Instances.DEFAULT_WEIGHT;
+        }
+        return instance.getWeight() == 0 ? Instances.DEFAULT_WEIGHT : instance.getWeight();
+    }
+
+    /** All records of a reply share one scale: Consul's if it registered all instances, or if Store's needs more than 16 bits. */
+    private static int weightDivisor(List<InstanceState> instances) {
+        boolean consulScale = instances.stream().allMatch(HostRecords::isFromConsul)
+                || instances.stream().anyMatch(state -> weight(state) > MAX_SRV_WEIGHT);
+        return consulScale ? Instances.DEFAULT_WEIGHT : 1;
+    }
+
+    private List<Name> addTargetAddresses() {
+        List<Name> hostNames = new ArrayList<>();
+        for (Map.Entry<Name, Host> target : targets.entrySet()) {
+            Record address = target.getValue().record(target.getKey(), Type.ANY, ttl);
+            if (address == null) {
+                hostNames.add(target.getKey());
+            } else if (!query.reply().additional(address)) {
+                return List.of();
             }
         }
-        // A name that leads to another one can have nothing else.
-        Host other = named;
-        if (other != null && !addresses && type != Type.SRV) {
-            Name host = other.name(asked.domain());
-            reply.answer(other.alias(reply.name(), asked.domain(), ttl), host.length());
-        }
+        return hostNames;
+    }
+
+    /** A name with a CNAME can have no other records, so addresses take precedence. */
+    private List<Name> addAlias() {
+        Host target = alias;
+        return target != null && added.isEmpty() && query.add(target.alias(query.name(), ttl))
+                ? List.of(target.name(Name.root))
+                : List.of();
     }
 }

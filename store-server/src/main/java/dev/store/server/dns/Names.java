@@ -2,103 +2,117 @@ package dev.store.server.dns;
 
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
+import dev.store.server.records.Instances;
+import dev.store.server.records.KnownInstance;
 import dev.store.server.records.KnownService;
 import dev.store.server.records.KnownServices;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds services and nodes by names whose letter case means nothing, and which resolvers may even have changed. Most services are
- * found at once. For others, and for nodes, all services are gone through, at most once a second.
- */
+/** Finds services and nodes by name, in any letter case. The members of the cluster are the service {@code consul}, as in Consul. */
 final class Names {
+    static final String SERVERS = "consul";
+
     private static final long FRESH_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final KnownServices services;
-    private final Executor background;
+    private final Supplier<KnownService> members;
+    private final Executor indexer;
     private final LongSupplier nanos;
-    private final Map<String, Index> indexes = new ConcurrentHashMap<>();
+    private final Map<String, Cached> indexes = new ConcurrentHashMap<>();
+
+    private record Cached(CompletableFuture<NameIndex> index, long madeAt) {}
 
     /**
-     * All names of a namespace in lower case.
+     * A node.
      *
-     * @param services their names as they are, of those that have other letters too
-     * @param addresses of nodes
+     * @param registration the node's own record; empty if it has none
      */
-    record Spelled(Map<String, String> services, Map<String, String> addresses) {
-        private static final Spelled NOTHING = new Spelled(Map.of(), Map.of());
-    }
+    record Node(String address, Instance registration) {}
 
-    private record Index(CompletableFuture<Spelled> names, long madeAt) {}
-
-    /** @param background goes through all services */
-    Names(KnownServices services, Executor background, LongSupplier nanos) {
+    /** @param indexer builds indexes; queries wait for it, so it must have no slow work */
+    Names(KnownServices services, Supplier<KnownService> members, Executor indexer, LongSupplier nanos) {
         this.services = services;
-        this.background = background;
+        this.members = members;
+        this.indexer = indexer;
         this.nanos = nanos;
     }
 
-    /** A service that is written so, or in lower case; null if there is none. */
-    @Nullable
-    KnownService service(String namespace, String name) {
-        KnownService exact = services.service(namespace, name);
-        return exact != null ? exact : services.service(namespace, name.toLowerCase(Locale.ROOT));
+    /** The services that have this name in some letter case. */
+    List<KnownService> services(String namespace, String name) {
+        List<KnownService> found = services.spellings(namespace, name).stream()
+                .map(spelling -> services.service(namespace, spelling))
+                .filter(Objects::nonNull)
+                .toList();
+        boolean servers = name.equalsIgnoreCase(SERVERS)
+                && namespace.equals(AskedName.DEFAULT)
+                && found.stream().allMatch(service -> service.instances().isEmpty());
+        return servers ? List.of(members.get()) : found;
     }
 
-    /** The accepted service that best matches a name in any letter case; null if there is none. */
+    /** A node without a record of its own has the address that its newest instance gives it. Null if there is no such node. */
     @Nullable
-    KnownService service(String namespace, String name, Spelled all, Predicate<String> accepted) {
-        String lower = name.toLowerCase(Locale.ROOT);
-        for (String spelling : List.of(name, lower, all.services.getOrDefault(lower, lower))) {
-            KnownService service = accepted.test(spelling) ? services.service(namespace, spelling) : null;
-            if (service != null) {
-                return service;
-            }
+    Node node(String namespace, String name) {
+        KnownInstance own = services.node(namespace, name);
+        if (own != null) {
+            return new Node(own.state().getInstance().getAddress(), own.state().getInstance());
         }
-        return null;
+        List<InstanceState> instances = services.onHost(namespace, name).stream()
+                .map(KnownInstance::state)
+                .toList();
+        if (instances.isEmpty() && namespace.equals(AskedName.DEFAULT)) {
+            instances = members.get().instances().stream()
+                    .filter(member -> member.getInstance().getNode().equalsIgnoreCase(name))
+                    .toList();
+        }
+        return instances.stream()
+                .max(Comparator.comparingLong(InstanceState::getModRevision))
+                .map(state -> new Node(Instances.nodeAddress(state), Instance.getDefaultInstance()))
+                .orElse(null);
     }
 
-    /** All names of a namespace, as they were a second ago or later. */
-    CompletableFuture<Spelled> all(String namespace) {
-        if (services.names(namespace).isEmpty()) {
-            // Else each name that somebody invents would be kept.
+    /** An index of the namespace that is at most a second old. */
+    CompletableFuture<NameIndex> index(String namespace) {
+        if (!namespace.equals(AskedName.DEFAULT) && !services.namespaces().contains(namespace)) {
+            // Otherwise every invented namespace would take memory.
             indexes.remove(namespace);
-            return CompletableFuture.completedFuture(Spelled.NOTHING);
+            return CompletableFuture.completedFuture(NameIndex.EMPTY);
         }
         return indexes.compute(namespace, (name, known) -> {
                     long now = nanos.getAsLong();
-                    return known != null && (now - known.madeAt < FRESH_NANOS || !known.names.isDone())
+                    return known != null && (now - known.madeAt < FRESH_NANOS || !known.index.isDone())
                             ? known
-                            : new Index(CompletableFuture.supplyAsync(() -> look(name), background), now);
+                            : new Cached(CompletableFuture.supplyAsync(() -> build(name), indexer), now);
                 })
-                .names;
+                .index;
     }
 
-    private Spelled look(String namespace) {
-        Map<String, String> names = new HashMap<>();
-        Map<String, String> addresses = new HashMap<>();
+    private NameIndex build(String namespace) {
+        NameIndex index = new NameIndex();
+        KnownService nodes = services.nodes(namespace);
+        if (nodes != null) {
+            nodes.instances()
+                    .forEach(node ->
+                            index.addNode(node.getInstance(), node.getInstance().getAddress()));
+        }
         for (String name : services.names(namespace)) {
-            String lower = name.toLowerCase(Locale.ROOT);
-            if (!lower.equals(name)) {
-                names.put(lower, name);
-            }
             KnownService service = services.service(namespace, name);
             if (service != null) {
-                for (InstanceState state : service.instances()) {
-                    Instance instance = state.getInstance();
-                    addresses.put(instance.getNode().toLowerCase(Locale.ROOT), instance.getAddress());
-                }
+                index.addService(service);
             }
         }
-        return new Spelled(names, addresses);
+        if (namespace.equals(AskedName.DEFAULT)) {
+            index.addService(members.get());
+        }
+        return index;
     }
 }

@@ -62,13 +62,9 @@ final class Reply {
         return message.getRcode();
     }
 
-    /**
-     * Adds a record with the name that was asked for; tells whether there was room.
-     *
-     * @param dataBytes what it holds, beside its name and kind
-     */
-    boolean answer(Record record, int dataBytes) {
-        boolean fits = take(FRAME_BYTES + dataBytes);
+    /** Adds a record whose name is already in the message, and returns whether there was room. */
+    boolean answer(Record record) {
+        boolean fits = take(FRAME_BYTES + record.rdataToWireCanonical().length);
         if (fits) {
             message.addRecord(record, Section.ANSWER);
         } else {
@@ -77,9 +73,9 @@ final class Reply {
         return fits;
     }
 
-    /** Adds what saves the next query, if there is room. */
-    boolean more(Record record, int dataBytes) {
-        boolean fits = take(FRAME_BYTES + record.getName().length() + dataBytes);
+    /** Adds a record that saves the client another query, and returns whether there was room. */
+    boolean additional(Record record) {
+        boolean fits = take(FRAME_BYTES + record.getName().length() + record.rdataToWireCanonical().length);
         if (fits) {
             message.addRecord(record, Section.ADDITIONAL);
         }

@@ -53,9 +53,10 @@ final class Responder {
     /**
      * Completes with the answer, or with null for what gets none. Never fails.
      *
+     * @param local the address at which the query arrived
      * @param udp whether the answer must fit one packet
      */
-    CompletableFuture<byte @Nullable []> answer(byte[] bytes, InetAddress from, boolean udp) {
+    CompletableFuture<byte @Nullable []> answer(byte[] bytes, InetAddress from, InetAddress local, boolean udp) {
         // Who answers an answer may do so for ever.
         if (bytes.length < HEADER_BYTES || bytes[2] < 0) {
             return CompletableFuture.completedFuture(null);
@@ -68,7 +69,7 @@ final class Responder {
             return CompletableFuture.completedFuture(
                     Reply.unreadable((bytes[0] & 0xff) << 8 | (bytes[1] & 0xff), bytes[2]));
         }
-        CompletableFuture<Reply> reply = answer(query, from, udp);
+        CompletableFuture<Reply> reply = answer(query, from, local, udp);
         if (!reply.isDone()) {
             if (waiting.incrementAndGet() > MAX_WAITING) {
                 waiting.decrementAndGet();
@@ -80,17 +81,16 @@ final class Responder {
                 .thenApply(this::told);
     }
 
-    private CompletableFuture<Reply> answer(Message query, InetAddress from, boolean udp) {
+    private CompletableFuture<Reply> answer(Message query, InetAddress from, InetAddress local, boolean udp) {
         int refusal = refusal(query);
         if (refusal != Rcode.NOERROR) {
             return CompletableFuture.completedFuture(Reply.refusal(query, refusal));
         }
         try {
             Reply reply = new Reply(query, udp ? udpBytes(query.getOPT(), from) : TCP_BYTES);
+            Caller caller = Caller.anonymous(address(from), DNS);
             return zone.answer(
-                    Caller.anonymous(address(from), DNS),
-                    reply,
-                    query.getQuestion().getType());
+                    new Query(caller, local, reply, query.getQuestion().getType()));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -1,232 +1,214 @@
 package dev.store.server.dns;
 
-import dev.store.api.error.StoreException;
-import dev.store.api.v1.AccessKind;
-import dev.store.api.v1.Instance;
-import dev.store.api.v1.InstanceState;
-import dev.store.raft.Caller;
-import dev.store.raft.access.Demand;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import dev.store.raft.access.NameSpan;
-import dev.store.raft.access.Rights;
 import dev.store.server.edge.Gate;
-import dev.store.server.records.KnownService;
-import io.grpc.Metadata;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.DClass;
+import org.xbill.DNS.NSRecord;
 import org.xbill.DNS.Name;
+import org.xbill.DNS.PTRRecord;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
+import org.xbill.DNS.ReverseMap;
 import org.xbill.DNS.SOARecord;
 import org.xbill.DNS.Type;
 
-/** What is said of the names below our domains, to those who may know it. */
+/** The authoritative data for the domains {@code store} and {@code consul}, and for the reverse names of registered addresses. */
 final class Zone {
-    /** How refusals are told of. */
-    private static final String METHOD = "dns.Query";
-
-    private static final Name SERVER = Name.fromConstantString("ns");
-    private static final Name PERSON = Name.fromConstantString("hostmaster");
     private static final int REFRESH_SECONDS = 3_600;
     private static final int RETRY_SECONDS = 600;
     private static final int EXPIRE_SECONDS = 86_400;
 
+    /** The most host names of one SRV reply whose addresses are added. */
+    private static final int MAX_TARGETS = 16;
+
     private final Names names;
+    private final HostLookups hosts;
     private final Gate gate;
     private final BooleanSupplier loaded;
     private final long ttl;
 
-    /** @param loaded whether this member knows of services yet */
-    Zone(Names names, Gate gate, BooleanSupplier loaded, Duration ttl) {
+    /** @param loaded whether this member has loaded the services yet */
+    Zone(Names names, HostLookups hosts, Gate gate, BooleanSupplier loaded, Duration ttl) {
         this.names = names;
+        this.hosts = hosts;
         this.gate = gate;
         this.loaded = loaded;
         this.ttl = ttl.toSeconds();
     }
 
-    /** @param tag that instances must have; empty for all */
-    private record Found(KnownService service, String tag) {
-        List<InstanceState> instances(String port) {
-            List<InstanceState> serving = service.servingAnyone();
-            return tag.isEmpty() && port.isEmpty()
-                    ? serving
-                    : serving.stream()
-                            .filter(state -> isWanted(state.getInstance(), port))
-                            .toList();
-        }
-
-        private boolean isWanted(Instance instance, String port) {
-            return (port.isEmpty() || HostRecords.port(instance, port) != null)
-                    && (tag.isEmpty() || instance.getTagsList().stream().anyMatch(tag::equalsIgnoreCase));
-        }
-    }
-
-    /** Completes with the answer, for which a reply has room; fails if the caller may not know it. */
-    CompletableFuture<Reply> answer(Caller caller, Reply reply, int type) {
-        AskedName asked = AskedName.of(reply.name());
+    /** Completes with the finished reply; fails if the caller may not know it. */
+    CompletableFuture<Reply> answer(Query query) {
+        Reply reply = query.reply();
+        AskedName asked = AskedName.of(query.name());
         if (asked == null) {
-            return CompletableFuture.completedFuture(reply.code(Rcode.REFUSED));
+            InetAddress address = reversed(query.name());
+            return address == null ? completedFuture(reply.code(Rcode.REFUSED)) : pointer(query, address);
         }
         if (!loaded.getAsBoolean()) {
-            return CompletableFuture.completedFuture(reply.code(Rcode.SERVFAIL));
+            return completedFuture(reply.code(Rcode.SERVFAIL));
         }
-        reply.known();
-        // Only nodes and services are stored data. The other answers follow from the query alone, and are public.
-        return switch (asked.kind()) {
-            case DOMAIN -> {
-                if (type == Type.SOA || type == Type.ANY) {
-                    Record authority = authority(asked.domain());
-                    reply.answer(authority, authority.rdataToWireCanonical().length);
-                }
-                yield done(reply, asked, true);
+        return lookUp(query, asked).thenApply(exists -> {
+            if (reply.isEmpty()) {
+                reply.authority(startOfAuthority(asked.domain()));
             }
-            case BRANCH -> done(reply, asked, true);
-            case ADDRESS -> {
-                Host host =
-                        asked.words().size() == 1 ? Host.ofDigits(asked.words().get(0)) : null;
-                yield host(reply, asked, type, host);
-            }
-            case NODE -> node(caller, reply, asked, type);
-            case SERVICE, TAGGED -> service(caller, reply, asked, type);
-            case NOTHING -> done(reply, asked, false);
-        };
-    }
-
-    private CompletableFuture<Reply> service(Caller caller, Reply reply, AskedName asked, int type) {
-        Found direct = find(asked, name -> names.service(asked.namespace(), name));
-        if (direct != null && gate.rights(caller).allows(toRead(asked, direct.service.name()))) {
-            return instances(caller, reply, asked, type, direct, direct.service.name());
-        }
-        return names.all(asked.namespace()).thenCompose(all -> search(caller, reply, asked, type, all));
-    }
-
-    /**
-     * A query can stand for several services: with or without a tag, and in any letter case. The response must not reveal whether
-     * those exist that the caller may not read. So they count as missing, and the query is refused only if the caller may read
-     * none of the services that it could mean.
-     */
-    private CompletableFuture<Reply> search(Caller caller, Reply reply, AskedName asked, int type, Names.Spelled all) {
-        Rights granted = gate.table().rights(caller);
-        Predicate<String> readable = name -> granted.allows(toRead(asked, name));
-        Found found = find(asked, name -> names.service(asked.namespace(), name, all, any -> true));
-        Found visible = find(asked, name -> names.service(asked.namespace(), name, all, readable));
-        String permitted = visible != null
-                ? visible.service.name()
-                : meanings(asked).filter(readable).findFirst().orElse(null);
-        if (permitted == null) {
-            String denied = found == null ? meanings(asked).findFirst().orElseThrow() : found.service.name();
-            return instances(caller, reply, asked, type, found, denied);
-        }
-        boolean hidden = found != null && !gate.filter(caller, METHOD).allows(toRead(asked, found.service.name()));
-        return instances(caller, reply, asked, type, hidden ? visible : found, permitted);
-    }
-
-    /** The service names that a query can stand for. */
-    private static Stream<String> meanings(AskedName asked) {
-        List<String> words = asked.words();
-        return IntStream.range(asked.kind() == AskedName.Kind.SERVICE ? 0 : 1, Math.min(2, words.size()))
-                .mapToObj(first -> String.join(".", words.subList(first, words.size())))
-                .flatMap(name -> Stream.of(name, name.toLowerCase(Locale.ROOT)));
-    }
-
-    private static Demand toRead(AskedName asked, String service) {
-        return Demand.read(AccessKind.ACCESS_KIND_SERVICES, asked.namespace(), NameSpan.of(service));
-    }
-
-    /** @param checked the service that the caller must be allowed to read */
-    private CompletableFuture<Reply> instances(
-            Caller caller, Reply reply, AskedName asked, int type, @Nullable Found found, String checked) {
-        return admit(caller, asked, NameSpan.of(checked)).thenCompose(by -> {
-            List<InstanceState> instances = found == null ? List.of() : found.instances(asked.port());
-            HostRecords.add(reply, asked, type, ttl, instances);
-            return done(reply, asked, !instances.isEmpty());
+            return reply.known().code(exists ? Rcode.NOERROR : Rcode.NXDOMAIN);
         });
     }
 
-    /** A service may have dots in its name; if there is none of the whole name, the first word is a tag. */
-    private static @Nullable Found find(AskedName asked, Function<String, @Nullable KnownService> services) {
-        List<String> words = asked.words();
-        if (asked.kind() == AskedName.Kind.SERVICE) {
-            KnownService whole = services.apply(String.join(".", words));
-            if (whole != null || words.size() == 1) {
-                return whole == null ? null : new Found(whole, "");
-            }
-        }
-        KnownService tagged = services.apply(String.join(".", words.subList(1, words.size())));
-        return tagged == null ? null : new Found(tagged, words.get(0));
+    /** Adds the records of a name, and completes with whether the name exists: with records of any type, or with names below it. */
+    private CompletableFuture<Boolean> lookUp(Query query, AskedName asked) {
+        // Only nodes and services are stored data. The other answers follow from the query alone, and are public.
+        return switch (asked.kind()) {
+            case DOMAIN -> apex(query, asked.domain());
+            case NAME_SERVER -> host(query, nameServer(query)).thenApply(found -> true);
+            case BRANCH -> completedFuture(true);
+            case ADDRESS ->
+                host(
+                        query,
+                        asked.words().size() == 1 ? Host.ofDigits(asked.words().get(0)) : null);
+            case NODE -> node(query, asked);
+            case SERVICE, TAGGED -> service(query, asked);
+            case NOTHING -> completedFuture(false);
+        };
     }
 
-    private CompletableFuture<Reply> node(Caller caller, Reply reply, AskedName asked, int type) {
-        String node = String.join(".", asked.words()).toLowerCase(Locale.ROOT);
-        return admit(caller, asked, NameSpan.ALL)
-                .thenCompose(by -> names.all(asked.namespace()))
-                .thenCompose(all -> {
-                    String address = all.addresses().get(node);
-                    return host(reply, asked, type, address == null ? null : Host.at(address));
+    private CompletableFuture<Boolean> apex(Query query, Name domain) {
+        if (query.wants(Type.SOA)) {
+            query.add(startOfAuthority(domain));
+        }
+        if (query.wants(Type.NS)) {
+            Name server = below(AskedName.NAME_SERVER, domain);
+            query.add(new NSRecord(domain, DClass.IN, ttl, server));
+            Host host = nameServer(query);
+            Record glue = host == null ? null : host.record(server, Type.ANY, ttl);
+            if (glue != null) {
+                query.reply().additional(glue);
+            }
+        }
+        return completedFuture(true);
+    }
+
+    /** The address that received the query. Other members may have no DNS port, or have it on loopback only. */
+    private static @Nullable Host nameServer(Query query) {
+        return query.local().isAnyLocalAddress() ? null : Host.of(query.local());
+    }
+
+    private CompletableFuture<Boolean> service(Query query, AskedName asked) {
+        Permissions permissions = new Permissions(gate, query.caller(), asked.namespace());
+        return new ServiceLookup(names, asked, permissions).run().thenCompose(result -> {
+            boolean nodeNames = query.type() == Type.SRV
+                    && asked.isConsul()
+                    && asked.namespace().equals(AskedName.DEFAULT)
+                    && permissions.allows(NameSpan.ALL);
+            List<Name> targets = new HostRecords(query, asked, ttl, nodeNames).add(result.instances());
+            return follow(query, targets).thenApply(done -> result.exists());
+        });
+    }
+
+    private CompletableFuture<Boolean> node(Query query, AskedName asked) {
+        String name = String.join(".", asked.words());
+        return new Permissions(gate, query.caller(), asked.namespace())
+                .require(NameSpan.ALL)
+                .thenCompose(allowed -> {
+                    Names.Node node = names.node(asked.namespace(), name);
+                    if (node == null) {
+                        return names.index(asked.namespace()).thenApply(index -> index.hasNodesBelow(name));
+                    }
+                    if (query.wants(Type.TXT) && query.path().size() == 1) {
+                        node.registration()
+                                .getMetadataMap()
+                                .forEach((key, value) -> query.add(NodeMetadata.record(query.name(), ttl, key, value)));
+                    }
+                    boolean wanted = query.wants(Type.A) || query.wants(Type.AAAA);
+                    String address = TaggedAddresses.choose(node.registration(), query.type(), node.address());
+                    return host(query, wanted ? Host.at(address) : null).thenApply(found -> true);
                 });
     }
 
-    private CompletableFuture<Reply> host(Reply reply, AskedName asked, int type, @Nullable Host host) {
-        if (host != null && !host.isAddress()) {
-            Name target = host.name(asked.domain());
-            reply.answer(host.alias(reply.name(), asked.domain(), ttl), target.length());
-        } else if (host != null) {
-            Record record = host.record(reply.name(), type, ttl);
-            if (record != null) {
-                reply.answer(record, host.addressBytes());
+    /** Adds the address or the CNAME of a host, and completes with whether there is a host. */
+    private CompletableFuture<Boolean> host(Query query, @Nullable Host host) {
+        if (host == null) {
+            return completedFuture(false);
+        }
+        Record record = host.isAddress() ? host.record(query.name(), query.type(), ttl) : host.alias(query.name(), ttl);
+        boolean added = record != null && query.add(record);
+        return follow(query, added && !host.isAddress() ? List.of(host.name(Name.root)) : List.of())
+                .thenApply(done -> true);
+    }
+
+    /** Adds the addresses of host names, one after the other. A name that cannot be resolved or read is left without. */
+    private CompletableFuture<Void> follow(Query query, List<Name> targets) {
+        CompletableFuture<Void> done = completedFuture(null);
+        for (Name target : targets.subList(0, Math.min(targets.size(), MAX_TARGETS))) {
+            if (query.mayFollow(target)) {
+                Query next = query.follow(target);
+                AskedName asked = AskedName.of(target);
+                done = done.thenCompose(previous ->
+                                (asked == null ? hosts.addAddress(next, ttl) : lookUp(next, asked)).thenRun(() -> {}))
+                        .exceptionally(failure -> null);
             }
         }
-        return done(reply, asked, host != null);
+        return done;
     }
 
-    private CompletableFuture<Caller> admit(Caller caller, AskedName asked, NameSpan span) {
-        Caller by;
+    /** Answers for the reverse name of a registered address. The reverse zones belong to others, so other addresses are refused. */
+    private CompletableFuture<Reply> pointer(Query query, InetAddress address) {
+        Reply reply = query.reply();
+        if (!loaded.getAsBoolean()) {
+            return completedFuture(reply.code(Rcode.SERVFAIL));
+        }
+        return new Permissions(gate, query.caller(), AskedName.DEFAULT)
+                .require(NameSpan.ALL)
+                .thenCompose(allowed -> names.index(AskedName.DEFAULT))
+                .thenApply(index -> {
+                    String labels = index.labelsOf(address);
+                    Name target = labels == null ? null : Host.name(labels, AskedName.CONSUL_ORIGIN);
+                    if (target == null) {
+                        return reply.code(Rcode.REFUSED);
+                    }
+                    if (query.wants(Type.PTR)) {
+                        query.add(new PTRRecord(query.name(), DClass.IN, ttl, target));
+                    }
+                    return reply.known().code(Rcode.NOERROR);
+                });
+    }
+
+    /** The address that a complete name below {@code in-addr.arpa} or {@code ip6.arpa} spells; null for any other name. */
+    private static @Nullable InetAddress reversed(Name name) {
         try {
-            by = caller.in(asked.namespace());
-        } catch (StoreException e) {
-            // Nothing can lie in what is no namespace.
-            return CompletableFuture.completedFuture(caller);
+            InetAddress address = ReverseMap.fromName(name);
+            return ReverseMap.fromAddress(address).equals(name) ? address : null;
+        } catch (UnknownHostException | IllegalArgumentException e) {
+            return null;
         }
-        return gate.admit(
-                new Metadata(),
-                null,
-                by,
-                METHOD,
-                Demand.read(AccessKind.ACCESS_KIND_SERVICES, asked.namespace(), span));
     }
 
-    /** @param exists whether the name has records, if not of the wanted type */
-    private static CompletableFuture<Reply> done(Reply reply, AskedName asked, boolean exists) {
-        if (reply.isEmpty()) {
-            reply.authority(authority(asked.domain()));
-        }
-        return CompletableFuture.completedFuture(reply.code(exists ? Rcode.NOERROR : Rcode.NXDOMAIN));
+    /** Its minimum of 0 keeps resolvers from caching negative answers. */
+    private static Record startOfAuthority(Name domain) {
+        return new SOARecord(
+                domain,
+                DClass.IN,
+                0,
+                below(AskedName.NAME_SERVER, domain),
+                below("hostmaster", domain),
+                1,
+                REFRESH_SECONDS,
+                RETRY_SECONDS,
+                EXPIRE_SECONDS,
+                0);
     }
 
-    /** Its last number has nobody remember for long that there is nothing. */
-    private static Record authority(Name domain) {
-        try {
-            return new SOARecord(
-                    domain,
-                    DClass.IN,
-                    0,
-                    Name.concatenate(SERVER, domain),
-                    Name.concatenate(PERSON, domain),
-                    1,
-                    REFRESH_SECONDS,
-                    RETRY_SECONDS,
-                    EXPIRE_SECONDS,
-                    0);
-        } catch (org.xbill.DNS.NameTooLongException e) {
-            throw new IllegalStateException("our domains are short", e);
-        }
+    private static Name below(String label, Name domain) {
+        return Objects.requireNonNull(Host.name(label, domain));
     }
 }

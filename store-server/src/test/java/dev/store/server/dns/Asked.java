@@ -4,11 +4,13 @@ import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.ServicePolicy;
+import dev.store.raft.ReplicaInfo;
 import dev.store.server.edge.Gate;
 import dev.store.server.records.KnownService;
 import dev.store.server.records.KnownServices;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.NavigableMap;
@@ -34,8 +36,20 @@ final class Asked implements KnownServices {
     private final Responder responder;
 
     Asked() {
-        Zone zone = new Zone(new Names(this, Runnable::run, () -> 0), Gate.open(), () -> true, Duration.ofSeconds(7));
+        List<ReplicaInfo.MemberAddress> members = List.of(
+                new ReplicaInfo.MemberAddress(1, "m1", "10.9.0.1:7400", "10.9.0.1:7401", false),
+                new ReplicaInfo.MemberAddress(2, "m2", "10.9.0.2:7400", "10.9.0.2:7401", true));
+        Names names = new Names(this, () -> Members.asService(members), Runnable::run, () -> 0);
+        Zone zone = new Zone(names, new HostLookups(Asked::resolve), Gate.open(), () -> true, Duration.ofSeconds(7));
         responder = new Responder(zone, new QueryFigures());
+    }
+
+    /** Stands in for the system's resolver, and knows one name. */
+    private static InetAddress[] resolve(String name) throws UnknownHostException {
+        if (!name.equals("known.example.com")) {
+            throw new UnknownHostException(name);
+        }
+        return new InetAddress[] {InetAddress.getByName("2001:db8::7"), InetAddress.getByName("192.0.2.7")};
     }
 
     Responder responder() {
@@ -44,9 +58,17 @@ final class Asked implements KnownServices {
 
     /** Adds a service of instances that serve. */
     Asked with(String service, Instance.Builder... instances) {
-        List<InstanceState> all = Stream.of(instances)
-                .map(instance -> InstanceState.newBuilder()
-                        .setInstance(instance.setService(service))
+        return withStates(
+                service,
+                Stream.of(instances)
+                        .map(instance -> InstanceState.newBuilder().setInstance(instance))
+                        .toArray(InstanceState.Builder[]::new));
+    }
+
+    /** Adds a service whose instances all get traffic, as those of a protected service do. */
+    Asked withStates(String service, InstanceState.Builder... states) {
+        List<InstanceState> all = Stream.of(states)
+                .map(state -> state.setInstance(state.getInstance().toBuilder().setService(service))
                         .build())
                 .toList();
         services.put(service, new KnownService(service, 1, ServicePolicy.getDefaultInstance(), 0, false, all, all));
@@ -91,7 +113,7 @@ final class Asked implements KnownServices {
     }
 
     byte[] answer(Message query, InetAddress from, boolean udp) {
-        byte[] answer = responder.answer(query.toWire(), from, udp).join();
+        byte[] answer = responder.answer(query.toWire(), from, LOCAL, udp).join();
         if (answer == null) {
             throw new AssertionError("no answer to " + query);
         }

@@ -22,10 +22,15 @@ class QueriesFuzzTest {
                 List.of(
                         text(Asked.query("_http._tcp.web.service.store.", Type.SRV, 1_232)),
                         text(Asked.query("0a000001.addr.consul.", Type.A)),
+                        text(Asked.query("1.0.0.10.in-addr.arpa.", Type.PTR)),
                         text(Asked.query("green.web.service.default.ns.dc1.dc.store.", Type.ANY))),
                 text -> {
                     byte[] answer = dns.responder()
-                            .answer(text.getBytes(StandardCharsets.ISO_8859_1), InetAddress.getLoopbackAddress(), true)
+                            .answer(
+                                    text.getBytes(StandardCharsets.ISO_8859_1),
+                                    InetAddress.getLoopbackAddress(),
+                                    InetAddress.getLoopbackAddress(),
+                                    true)
                             .join();
                     if (answer != null) {
                         assertThat(new Message(answer).getRcode()).isNotEqualTo(Rcode.SERVFAIL);

@@ -92,7 +92,7 @@ class ResponderTest {
     @Test
     void whatIsNotThereIsToldByWhoKnows() throws IOException {
         for (String name :
-                List.of("none.service.store.", "empty.service.store.", "red.web.service.store.", "a.store.")) {
+                List.of("none.service.store.", "empty.service.store.", "red.web.service.store.", "a.b.store.")) {
             Message answer = dns.answer(name, Type.A);
             assertThat(answer.getRcode()).as(name).isEqualTo(Rcode.NXDOMAIN);
             assertThat(answer.getSection(Section.AUTHORITY).get(0).getType()).isEqualTo(Type.SOA);
@@ -154,7 +154,11 @@ class ResponderTest {
         assertThat(dns.answer(later).getRcode()).isEqualTo(Rcode.BADVERS);
         assertThat(dns.answer(chaos).getRcode()).isEqualTo(Rcode.REFUSED);
         assertThat(dns.responder()
-                        .answer(answer.toWire(), InetAddress.getLoopbackAddress(), true)
+                        .answer(
+                                answer.toWire(),
+                                InetAddress.getLoopbackAddress(),
+                                InetAddress.getLoopbackAddress(),
+                                true)
                         .join())
                 .isNull();
     }
