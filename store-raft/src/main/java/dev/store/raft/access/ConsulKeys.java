@@ -9,11 +9,17 @@ import com.google.protobuf.ByteString;
  * A permission on {@code K} applies to them. Each session has one key under {@link #SESSIONS}, attached to the session's lease.
  */
 public final class ConsulKeys {
+    /** The name of the adapter, as the interface of its callers. */
+    public static final String INTERFACE = "consul";
+
     /** The prefix of the keys that describe sessions. */
     public static final ByteString SESSIONS = ByteString.copyFromUtf8(".consul/session/");
 
     /** What follows a key in the names of its companion keys. */
     public static final ByteString MARK = ByteString.copyFromUtf8("\0consul/");
+
+    /** The adapter's limit of operations in one transaction. One operation of Consul writes and compares up to four keys. */
+    public static final int TXN_OPERATIONS = 4_096;
 
     private ConsulKeys() {}
 

@@ -20,8 +20,13 @@ public final class TxnRequests {
      * @return whether it has a put or delete on any path; if not, it is a read
      */
     public static boolean check(Txn txn) {
+        return check(txn, Limits.TXN_OPERATIONS);
+    }
+
+    /** The same with another limit of operations, for an adapter that needs several operations for each of its client's. */
+    public static boolean check(Txn txn, int maxOperations) {
         boolean writes = writes(txn);
-        checkLevel(txn, Limits.TXN_OPERATIONS, 1, writes);
+        checkLevel(txn, maxOperations, 1, writes);
         checkBranches(txn);
         return writes;
     }

@@ -1,5 +1,6 @@
 package dev.store.server.consul;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.server.ServiceRequestContext;
@@ -32,12 +33,48 @@ record Ask(
         HttpData body,
         String from,
         Channel store,
-        Backend backend) {
+        Backend backend,
+        LocalMember member,
+        SessionMonitor monitor) {
     private static final Duration CALL_LIMIT = Duration.ofSeconds(10);
 
     /** The namespace; Store and Consul give the same one to those who name none. */
     String namespace() {
-        return params.text("ns");
+        String parameter = params.text("ns");
+        return parameter.isEmpty() ? context.request().headers().get("x-consul-namespace", "") : parameter;
+    }
+
+    /** Fails if the request is meant for another datacenter, admin partition or peer cluster. */
+    void requireThisCluster() {
+        String datacenter = params.text("dc");
+        if (!datacenter.isEmpty() && !datacenter.equals(Nodes.DATACENTER)) {
+            throw new ConsulException(
+                    500,
+                    "No path to datacenter: dc is " + Json.shown(datacenter) + "; leave it out or use "
+                            + Nodes.DATACENTER);
+        }
+        requireDefaultPartition(params.text("partition"));
+        requireDefaultPartition(context.request().headers().get("x-consul-partition", ""));
+        if (!params.text("peer").isEmpty()) {
+            throw ConsulException.badRequest("peer: Store has no cluster peering; leave the parameter out");
+        }
+    }
+
+    /** Fails if an object in the body names another namespace than the request, or an admin partition. */
+    void requireOwnScope(JsonNode object) {
+        String named = Json.text(object, "Namespace");
+        if (!named.isEmpty() && !named.equals(Backend.namespace(this))) {
+            throw ConsulException.badRequest("Namespace: " + Json.shown(named)
+                    + " is not the namespace of the request; name it with ?ns= as well");
+        }
+        requireDefaultPartition(Json.text(object, "Partition"));
+    }
+
+    private static void requireDefaultPartition(String partition) {
+        if (!partition.isEmpty() && !partition.equals("default")) {
+            throw ConsulException.badRequest(
+                    "partition: " + Json.shown(partition) + " does not exist; Store has no admin partitions");
+        }
     }
 
     /** What follows the path of the route as a text; fails if there is nothing. */
@@ -49,14 +86,17 @@ record Ask(
         return name;
     }
 
-    /** How fresh the answer must be. */
+    /** How fresh the response must be. A bound on staleness is met by a linearizable read. */
     ReadOptions read() {
-        if (params.has("stale") && params.has("consistent")) {
-            throw ConsulException.badRequest("Cannot specify ?stale with ?consistent, conflicting semantics.");
+        Duration maxStale = params.duration("max_stale");
+        boolean bounded = maxStale != null && !maxStale.isZero();
+        if (params.has("consistent") && (bounded || params.has("stale") || params.has("cached"))) {
+            throw ConsulException.badRequest("Cannot specify ?" + (params.has("cached") ? "cached" : "stale")
+                    + " with ?consistent, conflicting semantics.");
         }
         return ReadOptions.newBuilder()
                 .setConsistency(
-                        params.has("stale")
+                        params.has("stale") && !bounded
                                 ? ReadConsistency.READ_CONSISTENCY_SERIALIZABLE
                                 : ReadConsistency.READ_CONSISTENCY_LINEARIZABLE)
                 .build();

@@ -1,5 +1,6 @@
 package dev.store.server.consul;
 
+import dev.store.raft.access.ConsulKeys;
 import dev.store.server.face.Core;
 import dev.store.server.face.Face;
 import dev.store.server.face.Ports;
@@ -15,8 +16,13 @@ public final class ConsulFace implements Face {
 
     @Override
     public void open(Core core, Ports ports) {
+        LocalMember member = new LocalMember(core, services);
+        SessionMonitor monitor = new SessionMonitor(core, new SessionInvalidator(core, services, member));
+        monitor.start(services);
         ports.http()
                 .add((routes, store) -> routes.addBelow(
-                        "/v1/", "consul", new ConsulService(new Backend(store, core, services), ConsulRoutes.all())));
+                        "/v1/",
+                        ConsulKeys.INTERFACE,
+                        new ConsulService(new Backend(store, core, services), member, monitor, ConsulRoutes.all())));
     }
 }

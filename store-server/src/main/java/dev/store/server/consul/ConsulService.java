@@ -13,6 +13,7 @@ import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.server.http.Calls;
 import dev.store.server.http.LargeBodies;
+import dev.store.server.http.PermissionChecks;
 import dev.store.server.http.RequestTimeouts;
 import dev.store.server.http.WholeAnswers;
 import io.grpc.CallOptions;
@@ -24,6 +25,7 @@ import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,8 +38,12 @@ final class ConsulService implements WholeAnswers {
     private final Backend backend;
     private final Calls store;
     private final ConsulRoutes routes;
+    private final LocalMember member;
+    private final SessionMonitor monitor;
 
-    ConsulService(Backend backend, ConsulRoutes routes) {
+    ConsulService(Backend backend, LocalMember member, SessionMonitor monitor, ConsulRoutes routes) {
+        this.member = member;
+        this.monitor = monitor;
         this.backend = backend;
         this.store = backend.calls();
         this.routes = routes;
@@ -47,14 +53,29 @@ final class ConsulService implements WholeAnswers {
     public HttpResponse serve(ServiceRequestContext context, HttpRequest request) {
         ConsulRoutes.Found found = routes.find(below(context));
         if (found == null) {
-            return error(ConsulException.notFound("Invalid URL path: not a recognized HTTP API endpoint"), context);
+            return error(
+                    Objects.requireNonNullElseGet(
+                            UnofferedRoutes.error(below(context)),
+                            () -> ConsulException.notFound("Invalid URL path: not a recognized HTTP API endpoint")),
+                    context);
         }
         if (!found.route().methods().contains(request.method())) {
-            return error(new ConsulException(405, "method " + request.method() + " not allowed"), context);
+            return allowedMethods(context, found.route());
         }
         // Blocking queries wait for changes, and the other calls have timeouts of their own.
         return HttpResponse.of(
                 RequestTimeouts.readBodyThenWait(context, request).thenCompose(whole -> answer(context, whole, found)));
+    }
+
+    /** Responds to {@code OPTIONS}, and to a method that the route does not have. */
+    private static HttpResponse allowedMethods(ServiceRequestContext context, ConsulRoutes.Route route) {
+        PermissionChecks.declarePublic(context);
+        String allowed =
+                route.methods().stream().map(HttpMethod::name).collect(Collectors.joining(",", "OPTIONS,", ""));
+        HttpResponse response = context.method() == HttpMethod.OPTIONS
+                ? response(context, Answer.empty(200))
+                : error(new ConsulException(405, "method " + context.method() + " not allowed"), context);
+        return response.mapHeaders(headers -> headers.withMutations(more -> more.set(HttpHeaderNames.ALLOW, allowed)));
     }
 
     /** The path as it was sent: slashes in a row make another key, and a normalized path has lost them. */
@@ -83,8 +104,10 @@ final class ConsulService implements WholeAnswers {
                     request.content(),
                     store.from(context),
                     channel(context, params, calls),
-                    backend);
-            answer = found.route().handler().answer(ask);
+                    backend,
+                    member,
+                    monitor);
+            answer = dispatch(ask, found.route().handler());
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
         }
@@ -97,6 +120,24 @@ final class ConsulService implements WholeAnswers {
                     }
                     return error(error, context);
                 });
+    }
+
+    private CompletableFuture<Answer> dispatch(Ask ask, ConsulRoutes.Handler handler) {
+        String path = below(ask.context());
+        boolean agent = path.startsWith("agent/");
+        // Consul's agent answers these itself, whatever datacenter its client is configured with.
+        if (!agent && !path.equals("catalog/datacenters") && !path.equals("event/list")) {
+            ask.requireThisCluster();
+        }
+        if (ask.method() != HttpMethod.PUT || !(agent || path.startsWith("catalog/"))) {
+            return handler.answer(ask);
+        }
+        // The write may fail a check that a session depends on, or let one pass that has just failed.
+        String namespace = Backend.namespace(ask);
+        return ask.onEventLoop(monitor.settle(namespace))
+                .thenCompose(settled -> handler.answer(ask))
+                .thenCompose(
+                        answer -> ask.onEventLoop(monitor.settle(namespace)).thenApply(settled -> answer));
     }
 
     /** Calls in the name of the caller, who may have said in Consul's way who he is. */
@@ -129,7 +170,7 @@ final class ConsulService implements WholeAnswers {
         if (answer.type() != null) {
             headers.contentType(answer.type());
         }
-        if (context.method() == HttpMethod.GET) {
+        if (context.method() == HttpMethod.GET || context.path().equals(PATH + "txn")) {
             // Clients read all three, or fail.
             headers.set("x-consul-index", Long.toString(Math.max(1, answer.index())))
                     .set("x-consul-knownleader", "true")

@@ -100,13 +100,20 @@ final class Entries {
     }
 
     private void add(KeyValue entry) {
-        ByteString key = entry.getKey();
-        if (!OwnKeys.isHidden(key)) {
-            found.put(key, new Entry(entry));
-            bytes += key.size() + entry.getValue().size();
+        collect(found, entry);
+        if (!OwnKeys.isHidden(entry.getKey())) {
+            bytes += entry.getKey().size() + entry.getValue().size();
             newest = Math.max(newest, entry.getModRevision());
+        }
+    }
+
+    /** Adds a stored key to the entries. A companion key must come after its key, and becomes a part of that entry. */
+    static void collect(Map<ByteString, Entry> entries, KeyValue stored) {
+        ByteString key = stored.getKey();
+        if (!OwnKeys.isHidden(key)) {
+            entries.put(key, new Entry(stored));
         } else if (!key.startsWith(OwnKeys.SESSIONS)) {
-            found.computeIfPresent(OwnKeys.of(key), (of, known) -> known.with(entry));
+            entries.computeIfPresent(OwnKeys.of(key), (of, known) -> known.with(stored));
         }
     }
 
@@ -117,6 +124,11 @@ final class Entries {
     /** Leaves out all but one key. */
     void keep(ByteString key) {
         found.keySet().removeIf(other -> !other.equals(key));
+    }
+
+    /** The highest {@code ModifyIndex}; 0 if there are no entries. */
+    long modifyIndex() {
+        return found.values().stream().mapToLong(Entry::modifyIndex).max().orElse(0);
     }
 
     /** About as many bytes are to be written as JSON. */

@@ -1,5 +1,6 @@
 package dev.store.server.consul;
 
+import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.Event;
@@ -39,6 +40,17 @@ final class KeyChanges implements StreamObserver<WatchResponse> {
     static Waits.Watch of(Ask ask, List<KeySelector> parts) {
         return (index, changed) ->
                 parts.forEach(keys -> new KeyChanges(ask, keys, false, index, changed).watch(index + 1));
+    }
+
+    /** Watches one key, whose index may be lower than the revision of its last change. */
+    static Waits.Watch ofKey(Ask ask, ByteString key, List<KeySelector> parts) {
+        return (index, changed) -> {
+            var unused = ask.member().seenRevision(ask, key, index).whenComplete((seen, failure) -> {
+                if (!changed.isDone()) {
+                    of(ask, parts).begin(failure == null ? seen : index, changed);
+                }
+            });
+        };
     }
 
     static Waits.Watch ofSessions(Ask ask, KeySelector keys) {

@@ -1,47 +1,55 @@
 package dev.store.server.consul;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One operation on keys, as Consul's transactions have them.
+ * One operation on keys, as in Consul's transactions.
  *
- * @param value with what puts
- * @param index what the key is compared with
- * @param session who takes a key or gives it back
+ * @param position its place in the transaction, from 0
+ * @param index the {@code ModifyIndex} that the key is compared with
+ * @param session the session that acquires, releases or must hold the key
  */
-record KeyOp(Verb verb, ByteString key, ByteString value, long flags, long index, String session) {
-    /** What is done. */
+record KeyOp(int position, Verb verb, ByteString key, ByteString value, long flags, long index, String session) {
+    /** The kind of operation. */
     enum Verb {
-        SET("set"),
-        CAS("cas"),
-        LOCK("lock"),
-        UNLOCK("unlock"),
-        GET("get"),
-        GET_OR_EMPTY("get-or-empty"),
-        GET_TREE("get-tree"),
-        CHECK_INDEX("check-index"),
-        CHECK_SESSION("check-session"),
-        CHECK_NOT_EXISTS("check-not-exists"),
-        DELETE("delete"),
-        DELETE_TREE("delete-tree"),
-        DELETE_CAS("delete-cas");
+        SET("set", true),
+        CAS("cas", true),
+        LOCK("lock", true),
+        UNLOCK("unlock", true),
+        GET("get", false),
+        GET_OR_EMPTY("get-or-empty", false),
+        GET_TREE("get-tree", false),
+        CHECK_INDEX("check-index", false),
+        CHECK_SESSION("check-session", false),
+        CHECK_NOT_EXISTS("check-not-exists", false),
+        DELETE("delete", true),
+        DELETE_TREE("delete-tree", true),
+        DELETE_CAS("delete-cas", true);
 
         private final String word;
+        private final boolean writes;
 
-        Verb(String word) {
+        Verb(String word, boolean writes) {
             this.word = word;
+            this.writes = writes;
         }
 
-        static Verb of(String word) {
+        /** The verb of this name; null if there is none. */
+        static @Nullable Verb of(String word) {
             for (Verb verb : values()) {
                 if (verb.word.equals(word)) {
                     return verb;
                 }
             }
-            throw ConsulException.badRequest("unknown KV verb " + Json.shown(word));
+            return null;
         }
 
-        /** Whether it means all keys of a prefix. */
+        boolean writes() {
+            return writes;
+        }
+
+        /** Whether it applies to all keys of a prefix. */
         boolean isTree() {
             return this == GET_TREE || this == DELETE_TREE;
         }

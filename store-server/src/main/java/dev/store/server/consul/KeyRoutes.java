@@ -27,14 +27,12 @@ final class KeyRoutes {
 
     private CompletableFuture<Answer> answer(Ask ask) {
         ByteString key = Percent.path(ask.rest());
-        boolean all = ask.params().has("recurse") || ask.params().has("keys");
+        boolean all = (ask.method() != HttpMethod.PUT && ask.params().has("recurse"))
+                || (ask.method() == HttpMethod.GET && ask.params().has("keys"));
         if (key.isEmpty() && !all) {
             throw ConsulException.badRequest("Missing key name");
         }
-        if (OwnKeys.isHidden(key)) {
-            throw ConsulException.badRequest("Key name is reserved");
-        }
-        OwnKeys.checkRoom(key);
+        OwnKeys.check(key);
         return switch (ask.method().name()) {
             case "PUT" -> put(ask, key);
             case "DELETE" -> delete(ask, key);
@@ -54,7 +52,8 @@ final class KeyRoutes {
     private CompletableFuture<Answer> get(Ask ask, ByteString key, boolean all, List<KeySelector> keys) {
         boolean keysOnly = ask.params().has("keys");
         Indexes.Selected selected = new Indexes.Selected(ask.namespace(), key, all);
-        return Waits.answer(ask, KeyChanges.of(ask, keys), (read, known) -> {
+        Waits.Watch watch = all ? KeyChanges.of(ask, keys) : KeyChanges.ofKey(ask, key, keys);
+        return Waits.answer(ask, watch, (read, known) -> {
             CompletableFuture<Entries> found = keys.size() == 1
                     ? Entries.read(ask, read, keys.get(0), keysOnly)
                     : Entries.readParts(ask, read, keys);
@@ -62,7 +61,9 @@ final class KeyRoutes {
                 if (!all) {
                     entries.keep(key);
                 }
-                return told(ask, key, entries).at(indexes.of(selected, Indexes.Seen.of(entries), known));
+                long index = Math.max(entries.modifyIndex(), indexes.of(selected, Indexes.Seen.of(entries), known));
+                // Clients use the index of a key and its ModifyIndex interchangeably.
+                return told(ask, key, entries).at(all || entries.all().isEmpty() ? index : entries.modifyIndex());
             });
         });
     }
@@ -74,9 +75,11 @@ final class KeyRoutes {
             return Answer.empty(404);
         }
         if (names) {
-            return Answer.json(entries.weight(), () -> names(key, ask.params().text("separator"), entries));
+            // Consul also accepts the misspelling of its early versions.
+            String separator = ask.params().text(ask.params().has("separator") ? "separator" : "seperator");
+            return Answer.json(entries.weight(), () -> names(key, separator, entries));
         }
-        if (ask.params().has("raw")) {
+        if (ask.params().has("raw") && !ask.params().has("recurse")) {
             return Answer.bytes(HttpData.wrap(
                     entries.all().iterator().next().entry().getValue().toByteArray()));
         }
@@ -117,6 +120,7 @@ final class KeyRoutes {
         return change(
                 ask,
                 new KeyOp(
+                        0,
                         verb,
                         key,
                         ByteString.copyFrom(ask.body().array()),
@@ -132,10 +136,16 @@ final class KeyRoutes {
             throw ConsulException.badRequest("Conflicting flags: cas, recurse");
         }
         Verb verb = all ? Verb.DELETE_TREE : expected != null ? Verb.DELETE_CAS : Verb.DELETE;
-        return change(ask, new KeyOp(verb, key, ByteString.EMPTY, 0, expected == null ? 0 : expected, ""));
+        return change(ask, new KeyOp(0, verb, key, ByteString.EMPTY, 0, expected == null ? 0 : expected, ""));
     }
 
     private static CompletableFuture<Answer> change(Ask ask, KeyOp op) {
-        return KeyEdit.one(ask, op).thenApply(done -> Answer.bool(done.errors().isEmpty()));
+        return KeyEdit.run(ask, List.of(op), KeyEdit.Mode.SINGLE_WRITE).thenApply(done -> {
+            String error = done.errors().get(op.position());
+            if (error != null && KeyWork.isSessionError(error)) {
+                throw new ConsulException(500, error);
+            }
+            return Answer.bool(error == null);
+        });
     }
 }

@@ -1,42 +1,41 @@
 package dev.store.server.consul;
 
 import com.google.protobuf.ByteString;
-import dev.store.api.v1.Compare;
-import dev.store.api.v1.Delete;
-import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.KeyValue;
-import dev.store.api.v1.Put;
 import dev.store.api.v1.Txn;
-import dev.store.api.v1.TxnOp;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One key while a transaction is worked out: what was read of it, and what becomes of it. */
+/** One key during the evaluation of a transaction: its stored state, and the state after the operations so far. */
 final class KeyState {
+    /** Stands for the revision of the transaction, which is not known until it commits. */
+    static final long PENDING = -1;
+
     private final ByteString key;
-    private final @Nullable KeyValue read;
+    private final @Nullable KeyValue stored;
     private final @Nullable KeyValue meta;
     private final @Nullable KeyValue holder;
     private final @Nullable KeyValue delay;
 
     private @Nullable Entry entry;
     private long lease;
-    private @Nullable SessionId taker;
-    private boolean delays;
+    private @Nullable SessionId acquiredBy;
+    private boolean hasLockDelay;
     private boolean changed;
 
-    /** @param entries the key and what stands behind it */
+    /** @param entries the key and its companion keys, as far as they exist */
     KeyState(ByteString key, List<KeyValue> entries) {
         this.key = key;
-        read = find(entries, key);
+        stored = find(entries, key);
         meta = find(entries, OwnKeys.meta(key));
         holder = find(entries, OwnKeys.holder(key));
         delay = find(entries, OwnKeys.delay(key));
-        if (read != null) {
-            Entry plain = new Entry(read);
+        if (stored != null) {
+            Entry plain = new Entry(stored);
             Entry known = meta == null ? plain : plain.with(meta);
             entry = holder == null ? known : known.with(holder);
-            lease = holder == null ? 0 : read.getLeaseId();
+            lease = holder == null ? 0 : stored.getLeaseId();
         }
     }
 
@@ -47,131 +46,125 @@ final class KeyState {
                 .orElse(null);
     }
 
-    /** The key as it is after what was done so far; null if it does not exist. */
+    /** The key after the operations so far; null if it does not exist. */
     @Nullable
     Entry entry() {
         return entry;
+    }
+
+    /** The session that holds the key; empty if there is none. */
+    String session() {
+        return entry == null ? "" : Objects.requireNonNullElse(entry.session(), "");
+    }
+
+    /** Whether the key exists with this {@code ModifyIndex}. */
+    boolean hasIndex(long index) {
+        return entry != null && !changed && entry.modifyIndex() == index;
     }
 
     boolean changed() {
         return changed;
     }
 
-    /** Whether its last holder has ended a short while ago. */
+    /** Whether the lock delay of the last holder's session is running. */
     boolean isDelayed() {
         return delay != null && holder == null;
     }
 
-    void put(ByteString value, long flags) {
-        Entry before = entry;
-        KeyValue.Builder next = before == null ? KeyValue.newBuilder().setKey(key) : before.entry().toBuilder();
-        entry = new Entry(
-                next.setValue(value).build(),
-                flags,
-                before == null ? 0 : before.lockIndex(),
-                before == null ? null : before.session());
-        changed = true;
+    /** Puts a value. As in Consul, this keeps the lock and resets the lock index. */
+    void put(KeyOp op) {
+        set(op, 0, session());
     }
 
-    /**
-     * Has a session take the key, which was put before.
-     *
-     * @param session keeps it until it ends
-     */
-    void take(SessionId session, SessionRecord about) {
-        Entry before = java.util.Objects.requireNonNull(entry);
-        entry = new Entry(before.entry(), before.flags(), before.lockIndex() + 1, session.text());
-        lease = about.deletes() ? session.lease() : 0;
-        taker = session;
-        delays = !about.lockDelay().isZero();
+    /** Puts a value for the session that holds the key, or for a session that acquires it now. */
+    void lock(KeyOp op, SessionId session, SessionRecord about) {
+        long lockIndex = entry == null ? 0 : entry.lockIndex();
+        if (session().isEmpty()) {
+            lockIndex++;
+            lease = about.deletes() ? session.lease() : 0;
+            acquiredBy = session;
+            hasLockDelay = !about.lockDelay().isZero();
+        }
+        set(op, lockIndex, session.text());
     }
 
-    /** Has the holder give the key back. */
-    void giveBack() {
-        Entry before = java.util.Objects.requireNonNull(entry);
-        entry = new Entry(before.entry(), before.flags(), before.lockIndex(), null);
+    void unlock(KeyOp op) {
         lease = 0;
-        taker = null;
-        changed = true;
+        acquiredBy = null;
+        set(op, Objects.requireNonNull(entry).lockIndex(), "");
     }
 
     void delete() {
+        changed |= entry != null;
         entry = null;
-        taker = null;
+        lease = 0;
+        acquiredBy = null;
+    }
+
+    /** As in Consul, a write that changes nothing leaves the index as it is. */
+    private void set(KeyOp op, long lockIndex, String session) {
+        if (entry != null
+                && entry.entry().getValue().equals(op.value())
+                && entry.entry().getLeaseId() == lease
+                && entry.flags() == op.flags()
+                && entry.lockIndex() == lockIndex
+                && session().equals(session)) {
+            return;
+        }
+        KeyValue next = KeyValue.newBuilder()
+                .setKey(key)
+                .setValue(op.value())
+                .setLeaseId(lease)
+                .setCreateRevision(stored == null ? PENDING : stored.getCreateRevision())
+                .setModRevision(PENDING)
+                .build();
+        entry = new Entry(next, op.flags(), lockIndex, session.isEmpty() ? null : session, false);
         changed = true;
     }
 
-    /**
-     * Demands that all is still as it was read.
-     *
-     * @param withKey false guards only the flags and the lock state, which needs no permission to read
-     */
-    void guard(Txn.Builder txn, boolean withKey) {
-        if (withKey) {
-            txn.addCompares(same(key, read));
-        }
+    /** Requires that the key's value is unchanged. This needs the permission to read it. */
+    void guardValue(Txn.Builder txn) {
+        txn.addCompares(KeyWrites.unchanged(key, stored));
+    }
+
+    /** Requires that the flags and the lock state are unchanged. */
+    void guardCompanions(Txn.Builder txn) {
         if (meta == null && holder == null && delay == null) {
-            txn.addCompares(nothingBehind(key));
+            txn.addCompares(KeyWrites.noCompanions(key));
         } else {
-            txn.addCompares(same(OwnKeys.meta(key), meta))
-                    .addCompares(same(OwnKeys.holder(key), holder))
-                    .addCompares(same(OwnKeys.delay(key), delay));
+            txn.addCompares(KeyWrites.unchanged(OwnKeys.meta(key), meta))
+                    .addCompares(KeyWrites.unchanged(OwnKeys.delay(key), delay));
+            guardHolder(txn);
         }
     }
 
-    static Compare nothingBehind(ByteString key) {
-        return Compare.newBuilder()
-                .setKeys(OwnKeys.behind(key))
-                .setOperator(Compare.Operator.OPERATOR_EQUAL)
-                .setExists(false)
-                .build();
+    /** Requires that the holder is unchanged, which is all that a plain put depends on. */
+    void guardHolder(Txn.Builder txn) {
+        txn.addCompares(KeyWrites.unchanged(OwnKeys.holder(key), holder));
     }
 
-    private static Compare same(ByteString key, @Nullable KeyValue entry) {
-        return Compare.newBuilder()
-                .setKeys(KeySelector.newBuilder().setKey(key))
-                .setOperator(Compare.Operator.OPERATOR_EQUAL)
-                .setModRevision(entry == null ? 0 : entry.getModRevision())
-                .build();
-    }
-
-    /**
-     * Writes what has changed.
-     *
-     * @param parts select the key with its companion keys
-     */
-    void write(Txn.Builder txn, List<KeySelector> parts) {
+    /** Adds the operations that store the present state. */
+    void write(Txn.Builder txn) {
         Entry now = entry;
         if (now == null) {
-            parts.forEach(keys ->
-                    txn.addThen(TxnOp.newBuilder().setDelete(Delete.newBuilder().setKeys(keys))));
+            txn.addAllThen(KeyWrites.deleteWithCompanions(key));
             return;
         }
-        put(txn, key, now.entry().getValue(), lease);
-        if (now.flags() != 0 || now.lockIndex() != 0) {
-            put(txn, OwnKeys.meta(key), Entry.meta(now.flags(), now.lockIndex()), lease);
-        } else if (meta != null) {
-            delete(txn, OwnKeys.meta(key));
-        }
-        SessionId session = taker;
+        txn.addThen(KeyWrites.put(key, now.entry().getValue(), lease));
+        txn.addThen(
+                now.flags() != 0 || now.lockIndex() != 0 || now.session() != null
+                        ? KeyWrites.put(OwnKeys.meta(key), now.meta(), lease)
+                        : KeyWrites.delete(OwnKeys.meta(key)));
+        SessionId session = acquiredBy;
         if (session != null) {
-            put(txn, OwnKeys.holder(key), ByteString.copyFromUtf8(session.text()), session.lease());
-            if (delays) {
-                put(txn, OwnKeys.delay(key), ByteString.copyFromUtf8(session.text()), session.delayLease());
-            }
+            ByteString name = ByteString.copyFromUtf8(session.text());
+            txn.addThen(KeyWrites.put(OwnKeys.holder(key), name, session.lease()));
+            txn.addThen(
+                    hasLockDelay
+                            ? KeyWrites.put(OwnKeys.delay(key), name, session.delayLease())
+                            : KeyWrites.delete(OwnKeys.delay(key)));
         } else if (now.session() == null && holder != null) {
-            delete(txn, OwnKeys.holder(key));
-            delete(txn, OwnKeys.delay(key));
+            txn.addThen(KeyWrites.unlockIfHeld(key));
         }
-    }
-
-    private static void put(Txn.Builder txn, ByteString key, ByteString value, long lease) {
-        txn.addThen(TxnOp.newBuilder()
-                .setPut(Put.newBuilder().setKey(key).setValue(value).setLeaseId(lease)));
-    }
-
-    private static void delete(Txn.Builder txn, ByteString key) {
-        txn.addThen(TxnOp.newBuilder()
-                .setDelete(Delete.newBuilder().setKeys(KeySelector.newBuilder().setKey(key))));
     }
 }

@@ -5,15 +5,31 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
+import dev.store.server.consul.KeyOp.Verb;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** {@code /v1/txn}: operations on keys that are all done, or none is. */
+/** One request to {@code /v1/txn}: operations that either all take effect, or none does. */
 final class KeyTxn {
-    private KeyTxn() {}
+    private final Ask ask;
+    private final List<KeyOp> ops = new ArrayList<>();
+    private final SortedMap<Integer, List<ObjectNode>> results = new TreeMap<>();
+    private final SortedMap<Integer, String> errors = new TreeMap<>();
+
+    /** Consul reports these before it evaluates any operation. */
+    private final SortedMap<Integer, String> missingKeys = new TreeMap<>();
+
+    private boolean writes;
+
+    private KeyTxn(Ask ask) {
+        this.ask = ask;
+    }
 
     static CompletableFuture<Answer> answer(Ask ask) {
         JsonNode body = Json.readList(ask.body());
@@ -22,70 +38,118 @@ final class KeyTxn {
                     413,
                     "Transaction contains too many operations (" + body.size() + " > " + Limits.TXN_OPERATIONS + ")");
         }
-        List<KeyOp> ops = new ArrayList<>();
-        for (JsonNode op : body) {
-            ops.add(op(op));
+        KeyTxn txn = new KeyTxn(ask);
+        for (int position = 0; position < body.size(); position++) {
+            txn.add(position, body.get(position));
         }
-        return KeyEdit.all(ask, ops).thenApply(KeyTxn::told);
+        return txn.run();
     }
 
-    private static KeyOp op(JsonNode op) {
+    private CompletableFuture<Answer> run() {
+        if (!missingKeys.isEmpty()) {
+            return response(missingKeys).now();
+        }
+        return KeyEdit.run(ask, ops, errors.isEmpty() ? KeyEdit.Mode.TRANSACTION : KeyEdit.Mode.DRY_RUN)
+                .thenApply(done -> {
+                    errors.putAll(done.errors());
+                    done.results()
+                            .forEach((position, entries) -> results.put(
+                                    position,
+                                    entries.stream()
+                                            .map(entry -> Json.object().<ObjectNode>set("KV", entry))
+                                            .toList()));
+                    return response(errors);
+                });
+    }
+
+    private void add(int position, JsonNode op) {
         if (Json.field(op, "KV").isMissingNode()) {
-            throw ConsulException.badRequest("Transaction: " + Json.shown(op.toString())
-                    + " (expected: KV operations; services and nodes have routes of their own)");
+            throw ConsulException.badRequest("operation " + position + ": " + Json.shown(op.toString())
+                    + " is not offered; use KV operations, and change nodes, services and checks through /v1/catalog");
         }
         JsonNode kv = Json.part(op, "KV");
-        String name = Json.text(kv, "Key");
+        ask.requireOwnScope(kv);
+        ByteString key = key(Json.text(kv, "Key"));
+        ByteString value = value(kv);
+        Verb verb = Verb.of(Json.text(kv, "Verb"));
+        writes |= verb != null && verb.writes();
+        if (key.isEmpty() && (verb == null || !verb.isTree())) {
+            missingKeys.put(position, "Must provide key");
+        } else if (verb == null) {
+            errors.put(position, "unknown KV verb " + Json.shown(Json.text(kv, "Verb")));
+        } else {
+            ops.add(new KeyOp(
+                    position,
+                    verb,
+                    key,
+                    value,
+                    unsigned(kv, "Flags"),
+                    unsigned(kv, "Index"),
+                    Json.text(kv, "Session")));
+        }
+    }
+
+    private static ByteString key(String name) {
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(name)) {
             throw ConsulException.badRequest("Invalid key name: it has an unpaired surrogate (expected: UTF-8)");
         }
         ByteString key = ByteString.copyFromUtf8(name);
-        KeyOp.Verb verb = KeyOp.Verb.of(Json.text(kv, "Verb"));
-        if ((key.isEmpty() && !verb.isTree()) || OwnKeys.isHidden(key)) {
-            throw ConsulException.badRequest("Missing key name");
-        }
-        OwnKeys.checkRoom(key);
-        byte[] value;
-        try {
-            value = Base64.getDecoder().decode(Json.text(kv, "Value"));
-        } catch (IllegalArgumentException e) {
-            throw Json.wrong("Value", Json.field(kv, "Value"), "base64");
-        }
-        return new KeyOp(
-                verb,
-                key,
-                ByteString.copyFrom(value),
-                whole(kv, "Flags"),
-                whole(kv, "Index"),
-                Json.text(kv, "Session"));
+        OwnKeys.check(key);
+        return key;
     }
 
-    private static long whole(JsonNode kv, String name) {
+    /** Go decodes bytes from base64, with line breaks allowed, or from a list of numbers. */
+    private static ByteString value(JsonNode kv) {
+        JsonNode given = Json.field(kv, "Value");
+        if (given.isArray()) {
+            byte[] bytes = new byte[given.size()];
+            for (int i = 0; i < bytes.length; i++) {
+                JsonNode number = given.get(i);
+                if (!number.isInt() || number.intValue() != (number.intValue() & 0xFF)) {
+                    throw Json.wrong("Value", number, "a byte");
+                }
+                bytes[i] = (byte) number.intValue();
+            }
+            return ByteString.copyFrom(bytes);
+        }
+        try {
+            String text = Json.text(kv, "Value").replace("\r", "").replace("\n", "");
+            return ByteString.copyFrom(Base64.getDecoder().decode(text));
+        } catch (IllegalArgumentException e) {
+            throw Json.wrong("Value", given, "base64");
+        }
+    }
+
+    private static long unsigned(JsonNode kv, String name) {
         JsonNode number = Json.field(kv, name);
         if (number.isMissingNode()) {
             return 0;
         }
         if (!number.isIntegralNumber()
                 || number.bigIntegerValue().signum() < 0
-                || number.bigIntegerValue().bitLength() > 64) {
+                || number.bigIntegerValue().bitLength() > Long.SIZE) {
             throw Json.wrong(name, number, "uint64");
         }
         return number.bigIntegerValue().longValue();
     }
 
-    private static Answer told(KeyEdit.Done done) {
-        ObjectNode answer = Json.object();
-        if (done.errors().isEmpty()) {
-            ArrayNode results = answer.putArray("Results");
-            done.results().forEach(result -> results.addObject().set("KV", result));
-            answer.putNull("Errors");
-            return Answer.json(answer);
+    private Answer response(Map<Integer, String> failures) {
+        ObjectNode json = Json.object().putNull("Results").putNull("Errors");
+        if (failures.isEmpty()) {
+            ArrayNode list = json.putArray("Results");
+            results.values().forEach(list::addAll);
+        } else {
+            ArrayNode list = json.putArray("Errors");
+            failures.forEach((position, what) ->
+                    list.addObject().put("OpIndex", position).put("What", what));
         }
-        answer.putNull("Results");
-        ArrayNode errors = answer.putArray("Errors");
-        done.errors()
-                .forEach((index, what) ->
-                        errors.addObject().put("OpIndex", index).put("What", what));
-        return Answer.json(answer).status(409);
+        if (!writes) {
+            json.put("Index", 0).put("LastContact", 0).put("KnownLeader", true).put("ConsistencyLevel", "");
+        }
+        long weight = results.values().stream()
+                .flatMap(List::stream)
+                .mapToLong(result -> result.path("KV").path("Value").asText().length())
+                .sum();
+        return Answer.json(weight, () -> json).status(failures.isEmpty() ? 200 : 409);
     }
 }

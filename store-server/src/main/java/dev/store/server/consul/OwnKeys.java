@@ -5,7 +5,7 @@ import dev.store.api.Limits;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.KeySpan;
 import dev.store.raft.access.ConsulKeys;
-import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The companion keys that hold a key's flags and lock state. They sort right after the key, so that one range or watch covers them
@@ -60,8 +60,16 @@ final class OwnKeys {
         return key.startsWith(SESSIONS) || isMeta(key) || isHolder(key) || isDelay(key);
     }
 
-    /** Fails for a key behind which there is no room. */
-    static void checkRoom(ByteString key) {
+    /** A key and its three companion keys. */
+    static Stream<ByteString> withCompanions(ByteString key) {
+        return Stream.of(key, meta(key), holder(key), delay(key));
+    }
+
+    /** Fails for a reserved key, and for one that is too long to have companion keys. */
+    static void check(ByteString key) {
+        if (isHidden(key)) {
+            throw ConsulException.badRequest("Key name is reserved");
+        }
         int most = Limits.KEY_BYTES - HOLDER.size();
         if (key.size() > most) {
             throw ConsulException.badRequest("Key name: " + key.size() + " bytes (expected: at most " + most + ")");
@@ -84,19 +92,6 @@ final class OwnKeys {
 
     static KeySelector prefix(ByteString prefix) {
         return KeySelector.newBuilder().setPrefix(prefix).build();
-    }
-
-    /** All keys of a prefix that callers may delete: sessions end otherwise. */
-    static List<KeySelector> tree(ByteString prefix) {
-        if (!SESSIONS.startsWith(prefix)) {
-            return List.of(prefix(prefix));
-        }
-        ByteString after = SESSIONS.substring(0, SESSIONS.size() - 1).concat(ByteString.copyFromUtf8("0"));
-        ByteString end = prefix.isEmpty()
-                ? ByteString.EMPTY
-                : prefix.substring(0, prefix.size() - 1)
-                        .concat(ByteString.copyFrom(new byte[] {(byte) (prefix.byteAt(prefix.size() - 1) + 1)}));
-        return List.of(span(prefix, SESSIONS), span(after, end));
     }
 
     private static KeySelector span(ByteString start, ByteString end) {

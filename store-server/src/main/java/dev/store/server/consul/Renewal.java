@@ -8,6 +8,7 @@ import dev.store.api.v1.LeaseKeepAliveRequest;
 import dev.store.api.v1.LeaseKeepAliveResponse;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -19,8 +20,21 @@ final class Renewal implements StreamObserver<LeaseKeepAliveResponse> {
 
     private Renewal() {}
 
-    /** Tells whether the session lives on. */
+    /**
+     * Renews a session, and returns whether it exists. The lock delay of an ended session must not be extended, so the delay lease is
+     * renewed with the session only if this member knows the session, and otherwise after it.
+     */
     static CompletableFuture<Boolean> of(Ask ask, SessionId id) {
+        if (ask.backend().hasLease(id.lease())) {
+            return renew(ask, List.of(id.lease(), id.delayLease()));
+        }
+        return renew(ask, List.of(id.lease()))
+                .thenCompose(lives -> lives
+                        ? renew(ask, List.of(id.delayLease())).thenApply(renewed -> true)
+                        : CompletableFuture.completedFuture(false));
+    }
+
+    private static CompletableFuture<Boolean> renew(Ask ask, List<Long> leases) {
         Renewal renewal = new Renewal();
         StreamObserver<LeaseKeepAliveRequest> call = ClientCalls.asyncBidiStreamingCall(
                 ask.store()
@@ -30,8 +44,7 @@ final class Renewal implements StreamObserver<LeaseKeepAliveResponse> {
                 renewal);
         call.onNext(LeaseKeepAliveRequest.newBuilder()
                 .setNamespace(ask.namespace())
-                .addLeaseIds(id.lease())
-                .addLeaseIds(id.delayLease())
+                .addAllLeaseIds(leases)
                 .build());
         call.onCompleted();
         return renewal.lives;

@@ -1,13 +1,12 @@
 package dev.store.server.consul;
 
-import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.KeySelector;
+import dev.store.api.v1.KeyValue;
 import dev.store.api.v1.LeaseGrpc;
 import dev.store.api.v1.LeaseTimeToLiveRequest;
-import dev.store.api.v1.Put;
 import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeRequest;
 import dev.store.api.v1.TxnRequest;
@@ -23,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  * lasts exactly that long.
  */
 final class SessionDestruction {
-    private static final int KEYS_PER_TXN = 100;
+    static final int KEYS_PER_TXN = 100;
     private static final int RATE_TRIES = 3;
 
     private final Ask ask;
@@ -51,10 +50,8 @@ final class SessionDestruction {
         return ask.call(LeaseGrpc.getTimeToLiveMethod(), exists)
                 .thenCompose(lease -> delayKeys())
                 .thenCompose(keys -> keys.isEmpty()
-                        ? CompletableFuture.completedFuture(null)
-                        : ask.backend().requireOwn(ask, List.of(id)).thenCompose(own -> startDelay(keys)))
-                .thenCompose(done -> SessionRoutes.revoke(ask, id.lease()))
-                .thenCompose(done -> SessionRoutes.revoke(ask, id.delayLease()))
+                        ? revokeLeases()
+                        : ask.backend().requireOwn(ask, List.of(id)).thenCompose(own -> revokeWithDelay(keys)))
                 .handle((done, failure) -> {
                     if (failure != null && !Renewal.isUnknownLease(failure)) {
                         throw ConsulException.of(failure);
@@ -64,13 +61,17 @@ final class SessionDestruction {
     }
 
     /** Read directly, because a caller that may only write its keys would be shown none. Moving them is authorized. */
-    private CompletableFuture<List<ByteString>> delayKeys() {
-        return ask.backend()
-                .leaseKeys(ask, id.delayLease())
-                .thenApply(keys -> keys.stream().filter(OwnKeys::isDelay).toList());
+    private CompletableFuture<List<KeyValue>> delayKeys() {
+        return ask.onEventLoop(ask.member().delayKeys(Backend.namespace(ask), id));
     }
 
-    private CompletableFuture<Void> startDelay(List<ByteString> keys) {
+    private CompletableFuture<Void> revokeLeases() {
+        return SessionRoutes.revoke(ask, id.lease())
+                .thenCompose(done -> SessionRoutes.revoke(ask, id.delayLease()))
+                .thenApply(done -> null);
+    }
+
+    private CompletableFuture<Void> revokeWithDelay(List<KeyValue> keys) {
         RangeRequest about = RangeRequest.newBuilder()
                 .setNamespace(ask.namespace())
                 .setRange(Range.newBuilder().setKeys(KeySelector.newBuilder().setKey(id.key())))
@@ -82,19 +83,20 @@ final class SessionDestruction {
                 return CompletableFuture.<Void>failedFuture(Renewal.unknownLease());
             }
             SessionRecord session = SessionRecord.of(response.getResult().getEntries(0));
-            CompletableFuture<?> moved = grant(
-                    lease,
-                    Math.max(1_000, Math.min(session.lockDelay().toMillis(), SessionRecord.MAX_DELAY.toMillis())));
+            CompletableFuture<?> moved = grant(lease, session.lockDelayLeaseMs());
             for (int from = 0; from < keys.size(); from += KEYS_PER_TXN) {
-                List<ByteString> some = keys.subList(from, Math.min(keys.size(), from + KEYS_PER_TXN));
+                List<KeyValue> some = keys.subList(from, Math.min(keys.size(), from + KEYS_PER_TXN));
                 moved = moved.thenCompose(before -> move(lease, some, 1));
             }
-            return moved.<Void>thenApply(last -> null).whenComplete((done, failure) -> {
-                if (failure != null) {
-                    // Otherwise a caller whose requests keep failing could pile up leases beyond its quota.
-                    ask.backend().revokeIfEmpty(ask, lease);
-                }
-            });
+            return moved.whenComplete((done, failure) -> {
+                        if (failure != null) {
+                            // Otherwise a caller whose requests keep failing could pile up leases beyond its quota.
+                            ask.backend().revokeIfEmpty(ask, lease);
+                        }
+                    })
+                    .thenCompose(done -> revokeLeases())
+                    .thenCompose(done -> ask.onEventLoop(
+                            ask.member().endShortDelay(Backend.namespace(ask), lease, session.effectiveLockDelay())));
         });
     }
 
@@ -109,11 +111,9 @@ final class SessionDestruction {
     }
 
     /** The grant may have used up this second's write rate. A retry by the client would do the same, so this waits for the next. */
-    private CompletableFuture<TxnResponse> move(long lease, List<ByteString> keys, int attempt) {
+    private CompletableFuture<TxnResponse> move(long lease, List<KeyValue> keys, int attempt) {
         TxnRequest.Builder request = TxnRequest.newBuilder().setNamespace(ask.namespace());
-        keys.forEach(key -> request.getTxnBuilder()
-                .addThenBuilder()
-                .setPut(Put.newBuilder().setKey(key).setKeepValue(true).setLeaseId(lease)));
+        keys.forEach(key -> request.getTxnBuilder().addThen(KeyWrites.moveDelay(key, lease)));
         return ask.call(KVGrpc.getTxnMethod(), request.build()).exceptionallyCompose(failure -> {
             if (code(failure) != ErrorCode.QUOTA_RATE || attempt == RATE_TRIES) {
                 return CompletableFuture.failedFuture(failure);

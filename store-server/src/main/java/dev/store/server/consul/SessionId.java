@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param delayLease outlives it by the lock delay
  */
 record SessionId(long lease, long delayLease) {
+    /** The prefix of a second key for each session that depends on checks. It spares reading all other sessions. */
+    static final ByteString WATCHED = OwnKeys.SESSIONS.concat(ByteString.copyFromUtf8("watched/"));
+
     private static final SecureRandom RANDOM = new SecureRandom();
 
     static SessionId random() {
@@ -36,11 +39,20 @@ record SessionId(long lease, long delayLease) {
         }
     }
 
+    /** The session whose id follows a prefix in a key; null if the rest is no id. */
+    static @Nullable SessionId ofKey(ByteString prefix, ByteString key) {
+        return parse(key.substring(prefix.size()).toStringUtf8());
+    }
+
     String text() {
         return new UUID(lease, delayLease).toString();
     }
 
-    /** The key that tells of the session. */
+    ByteString watchedKey() {
+        return WATCHED.concat(ByteString.copyFromUtf8(text()));
+    }
+
+    /** The key that describes the session. */
     ByteString key() {
         return OwnKeys.SESSIONS.concat(ByteString.copyFromUtf8(text()));
     }

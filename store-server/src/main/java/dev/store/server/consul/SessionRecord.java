@@ -7,94 +7,82 @@ import com.linecorp.armeria.common.HttpData;
 import dev.store.api.Limits;
 import dev.store.api.v1.KeyValue;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is kept of a session beside its leases.
+ * The settings of a session, which are stored in a key on its lease.
  *
- * @param lockDelay how long nobody gets its keys after it has ended without giving them back
- * @param deletes whether its keys are deleted with it; else they are given back
- * @param ttl how long it lives without a renewal; zero if it needs none
- * @param checks names of checks, which are only shown
+ * @param lockDelay as the client gave it; see {@link #effectiveLockDelay}
+ * @param deletes whether its keys are deleted when it ends; otherwise they are released
+ * @param ttl as the client wrote it; empty or zero if the session needs no renewal
  */
-record SessionRecord(String name, String node, Duration lockDelay, boolean deletes, Duration ttl, List<String> checks) {
-    private static final int MAX_NAME = 256;
-    static final Duration MAX_DELAY = Duration.ofSeconds(60);
+record SessionRecord(String name, String node, Duration lockDelay, boolean deletes, String ttl, SessionChecks checks) {
+    private static final int MAX_NAME = 1_024;
+    private static final Duration MAX_DELAY = Duration.ofSeconds(60);
     private static final Duration MIN_TTL = Duration.ofSeconds(10);
     private static final Duration MAX_TTL = Duration.ofDays(1);
     private static final Duration DEFAULT_DELAY = Duration.ofSeconds(15);
 
-    /** Numbers below mean seconds, others nanoseconds. */
+    /** Consul waits this many TTLs for a renewal. Patroni depends on it, and asks for half of the time that it needs. */
+    private static final int TTL_MULTIPLIER = 2;
+
+    /** A lock delay of fewer nanoseconds is a number of seconds. */
     private static final long SECONDS_BELOW = 1_000;
 
-    /** What a request asks for. */
+    /** The session that a request asks for. Clients such as Patroni recognize Consul's errors by status 500 and their text. */
     static SessionRecord of(Ask ask) {
         JsonNode body = Json.read(ask.body());
-        String node = Json.text(body, "Node");
+        ask.requireOwnScope(body);
+        String node = name(body, "Node");
+        Duration delay = delay(Json.field(body, "LockDelay"));
         String behavior = Json.text(body, "Behavior");
-        if (!List.of("", "release", "delete").contains(behavior)) {
-            throw ConsulException.badRequest("Invalid Session Behavior " + Json.shown(behavior));
-        }
-        List<String> checks = new ArrayList<>();
-        for (String field : List.of("NodeChecks", "Checks")) {
-            Json.list(body, field).forEach(check -> checks.add(check.asText()));
-        }
-        if (checks.isEmpty()) {
-            checks.add(Nodes.CHECK);
-        }
-        if (checks.size() > Limits.INSTANCE_TAGS
-                || Json.text(body, "Name").length() > MAX_NAME
-                || node.length() > MAX_NAME
-                || checks.stream().anyMatch(check -> check.length() > MAX_NAME)) {
-            throw ConsulException.badRequest("Request decode failed: a name, or the list of checks, is too long");
+        if (!behavior.isEmpty() && !behavior.equals("release") && !behavior.equals("delete")) {
+            throw new ConsulException(
+                    500, "Invalid Behavior setting " + Json.shown(behavior) + "; use release or delete");
         }
         return new SessionRecord(
-                Json.text(body, "Name"),
+                name(body, "Name"),
                 node.isEmpty() ? ask.from() : node,
-                delay(Json.field(body, "LockDelay")),
+                delay,
                 behavior.equals("delete"),
                 ttl(Json.text(body, "TTL")),
-                checks);
+                SessionChecks.requested(body));
     }
 
-    private static Duration ttl(String text) {
-        if (text.isEmpty()) {
-            return Duration.ZERO;
+    private static String name(JsonNode body, String field) {
+        String text = Json.text(body, field);
+        if (text.length() > MAX_NAME) {
+            throw Json.wrong(field, Json.field(body, field), "at most " + MAX_NAME + " characters");
         }
-        Duration ttl = GoDuration.parse(text);
+        return text;
+    }
+
+    private static String ttl(String text) {
+        Duration ttl = text.isEmpty() ? Duration.ZERO : GoDuration.parse(text);
         if (ttl == null) {
-            throw ConsulException.badRequest("Request TTL decode failed: invalid duration " + Json.shown(text));
+            throw new ConsulException(500, "Session TTL " + Json.shown(text) + " invalid: use a duration such as 30s");
         }
         if (!ttl.isZero() && (ttl.compareTo(MIN_TTL) < 0 || ttl.compareTo(MAX_TTL) > 0)) {
-            throw ConsulException.badRequest(
-                    "Invalid Session TTL '" + ttl.toNanos() + "', must be between [10s=24h0m0s]");
+            throw new ConsulException(
+                    500, "Invalid Session TTL '" + ttl.toNanos() + "', must be between [10s=24h0m0s]");
         }
-        return ttl;
+        return text;
     }
 
     private static Duration delay(JsonNode given) {
-        if (given.isMissingNode()) {
+        if (given.isMissingNode() || (given.isTextual() && given.asText().isEmpty())) {
             return DEFAULT_DELAY;
         }
-        Duration delay = given.isTextual()
-                ? given.asText().isEmpty() ? DEFAULT_DELAY : GoDuration.parse(given.asText())
-                : given.canConvertToLong() && given.asLong() >= 0
-                        ? given.asLong() < SECONDS_BELOW
-                                ? Duration.ofSeconds(given.asLong())
-                                : Duration.ofNanos(given.asLong())
-                        : null;
-        if (delay == null) {
+        Duration delay = given.canConvertToLong() ? Duration.ofNanos(given.asLong()) : GoDuration.parse(given.asText());
+        if (delay == null || delay.isNegative()) {
             throw Json.wrong("LockDelay", given, "a duration such as \"15s\"");
         }
-        return delay.compareTo(MAX_DELAY) > 0 ? MAX_DELAY : delay;
+        return delay.toNanos() < SECONDS_BELOW ? Duration.ofSeconds(delay.toNanos()) : delay;
     }
 
     /** The session that a key describes; null if a client of another interface has put something else there. */
-    static @Nullable SessionRecord parse(KeyValue entry) {
-        SessionId id = SessionId.parse(
-                entry.getKey().substring(OwnKeys.SESSIONS.size()).toStringUtf8());
+    static @Nullable SessionRecord parse(@Nullable SessionId id, KeyValue entry) {
         try {
             return id == null || id.lease() != entry.getLeaseId() ? null : of(entry);
         } catch (ConsulException e) {
@@ -102,50 +90,59 @@ record SessionRecord(String name, String node, Duration lockDelay, boolean delet
         }
     }
 
-    /** What a key says of a session. */
     static SessionRecord of(KeyValue entry) {
-        JsonNode kept = Json.read(HttpData.wrap(entry.getValue().toByteArray()));
-        List<String> checks = new ArrayList<>();
-        kept.path("Checks").forEach(check -> checks.add(check.asText()));
+        JsonNode stored = Json.read(HttpData.wrap(entry.getValue().toByteArray()));
+        long ttlMillis = stored.path("TTLMillis").asLong();
         return new SessionRecord(
-                kept.path("Name").asText(),
-                kept.path("Node").asText(),
-                Duration.ofNanos(kept.path("LockDelay").asLong()),
-                kept.path("Behavior").asText().equals("delete"),
-                Duration.ofMillis(kept.path("TTLMillis").asLong()),
-                checks);
+                stored.path("Name").asText(),
+                stored.path("Node").asText(),
+                Duration.ofNanos(Math.max(0, stored.path("LockDelay").asLong())),
+                stored.path("Behavior").asText().equals("delete"),
+                stored.path("TTL").asText(ttlMillis == 0 ? "" : GoDuration.format(Duration.ofMillis(ttlMillis))),
+                SessionChecks.stored(stored));
     }
 
+    SessionRecord endingWithNode() {
+        return new SessionRecord(name, node, lockDelay, deletes, ttl, new SessionChecks(checks.fields(), true));
+    }
+
+    /** The stored form. Earlier versions read {@code TTLMillis} and not {@code TTL}. */
     ByteString value() {
-        ObjectNode kept = Json.object()
-                .put("Name", name)
-                .put("Node", node)
-                .put("LockDelay", lockDelay.toNanos())
-                .put("Behavior", behavior())
-                .put("TTLMillis", ttl.toMillis());
-        kept.set("Checks", Json.array(checks));
-        return ByteString.copyFrom(Json.write(kept, false));
+        ObjectNode stored = settings(Json.object()).put("TTLMillis", ttlMillis());
+        checks.store(stored);
+        return ByteString.copyFrom(Json.write(stored, false));
     }
 
-    private String behavior() {
-        return deletes ? "delete" : "release";
+    /** How long no session can acquire a key after this session has ended while holding it. */
+    Duration effectiveLockDelay() {
+        return lockDelay.compareTo(MAX_DELAY) > 0 ? MAX_DELAY : lockDelay;
     }
 
-    /** Time to live of the lease: a session without one lives for as long as a lease may. */
+    /** The TTL of a lease that lasts for the lock delay, as far as a lease can be that short. */
+    long lockDelayLeaseMs() {
+        return Math.max(Limits.LEASE_TTL_MIN.toMillis(), effectiveLockDelay().toMillis());
+    }
+
+    /** The TTL of the session's lease. A session without a TTL lives as long as a lease can. */
     long leaseMs() {
-        return ttl.isZero() ? Limits.LEASE_TTL_MAX.minus(MAX_DELAY).toMillis() : ttl.toMillis();
+        return ttlMillis() == 0 ? Limits.LEASE_TTL_MAX.minus(MAX_DELAY).toMillis() : TTL_MULTIPLIER * ttlMillis();
     }
 
-    ObjectNode json(KeyValue entry) {
-        ObjectNode json = Json.object()
-                .put("ID", entry.getKey().substring(OwnKeys.SESSIONS.size()).toStringUtf8())
-                .put("Name", name)
+    ObjectNode json(SessionId id, KeyValue entry) {
+        ObjectNode json = settings(Json.object().put("ID", id.text()));
+        json.setAll(checks.fields());
+        return json.put("CreateIndex", entry.getCreateRevision()).put("ModifyIndex", entry.getModRevision());
+    }
+
+    private long ttlMillis() {
+        return Objects.requireNonNullElse(GoDuration.parse(ttl), Duration.ZERO).toMillis();
+    }
+
+    private ObjectNode settings(ObjectNode json) {
+        return json.put("Name", name)
                 .put("Node", node)
                 .put("LockDelay", lockDelay.toNanos())
-                .put("Behavior", behavior())
-                .put("TTL", ttl.isZero() ? "" : GoDuration.format(ttl));
-        json.set("NodeChecks", Json.array(checks));
-        json.putNull("ServiceChecks");
-        return json.put("CreateIndex", entry.getCreateRevision()).put("ModifyIndex", entry.getModRevision());
+                .put("Behavior", deletes ? "delete" : "release")
+                .put("TTL", ttl);
     }
 }

@@ -8,10 +8,9 @@ import dev.store.api.v1.KeyValue;
 import dev.store.api.v1.LeaseGrantRequest;
 import dev.store.api.v1.LeaseGrpc;
 import dev.store.api.v1.LeaseRevokeRequest;
-import dev.store.api.v1.Put;
-import dev.store.api.v1.PutRequest;
 import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeRequest;
+import dev.store.api.v1.TxnRequest;
 import dev.store.server.http.PermissionChecks;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,24 +31,54 @@ final class SessionRoutes {
                 .get("session/node/", ask -> {
                     String node = ask.name("node name");
                     return list(ask, OwnKeys.SESSIONS, true, session -> session.node()
-                            .equals(node));
+                            .equalsIgnoreCase(node));
                 });
     }
 
     private static CompletableFuture<Answer> create(Ask ask) {
-        SessionRecord session = SessionRecord.of(ask);
+        return verified(ask, SessionRecord.of(ask))
+                .thenCompose(session -> create(ask, session).thenCompose(created -> {
+                    if (!session.checks().isWatched()) {
+                        return created.now();
+                    }
+                    // A check may have failed since it was read.
+                    String namespace = Backend.namespace(ask);
+                    ask.monitor().markChanged(namespace);
+                    return ask.onEventLoop(ask.monitor().settle(namespace)).thenApply(settled -> created);
+                }));
+    }
+
+    /** Fails if a check of the session is missing or critical. The caller's own node exists without a registration. */
+    private static CompletableFuture<SessionRecord> verified(Ask ask, SessionRecord session) {
+        boolean hasChecks = !session.checks().fallibleIds().isEmpty();
+        boolean ownNode = session.node().equalsIgnoreCase(ask.from());
+        if (!hasChecks && ownNode) {
+            return CompletableFuture.completedFuture(session);
+        }
+        session.checks().fields().path("ServiceChecks").forEach(ask::requireOwnScope);
+        return (hasChecks
+                        ? ask.backend().requireSomeService(ask)
+                        : ask.backend().permissions(ask))
+                .thenCompose(permissions -> ask.member().fromHealth(ask, permissions, health -> {
+                    health.problem(session).ifPresent(problem -> {
+                        throw new ConsulException(500, problem);
+                    });
+                    return !ownNode && health.isRegistered(session.node()) ? session.endingWithNode() : session;
+                }));
+    }
+
+    private static CompletableFuture<Answer> create(Ask ask, SessionRecord session) {
         SessionId id = SessionId.random();
         long ttl = session.leaseMs();
-        PutRequest record = PutRequest.newBuilder()
-                .setNamespace(ask.namespace())
-                .setPut(Put.newBuilder()
-                        .setKey(id.key())
-                        .setValue(session.value())
-                        .setLeaseId(id.lease()))
-                .build();
-        return grant(ask, id.delayLease(), ttl + session.lockDelay().toMillis())
-                .thenCompose(done -> grant(ask, id.lease(), ttl))
-                .thenCompose(done -> ask.call(KVGrpc.getPutMethod(), record))
+        TxnRequest.Builder keys = TxnRequest.newBuilder().setNamespace(ask.namespace());
+        keys.getTxnBuilder().addThen(KeyWrites.put(id.key(), session.value(), id.lease()));
+        if (session.checks().isWatched()) {
+            keys.getTxnBuilder().addThen(KeyWrites.put(id.watchedKey(), session.value(), id.lease()));
+        }
+        return grant(ask, id.lease(), ttl)
+                .thenCompose(done -> grant(
+                        ask, id.delayLease(), ttl + session.effectiveLockDelay().toMillis()))
+                .thenCompose(done -> ask.call(KVGrpc.getTxnMethod(), keys.build()))
                 .thenApply(done -> Answer.json(Json.object().put("ID", id.text())))
                 .exceptionallyCompose(failure -> abandon(ask, id, failure));
     }
@@ -117,9 +146,10 @@ final class SessionRoutes {
                     .thenApply(visible -> {
                         ArrayNode list = Json.array();
                         for (KeyValue entry : visible) {
-                            SessionRecord session = SessionRecord.parse(entry);
-                            if (session != null && wanted.test(session)) {
-                                list.add(session.json(entry));
+                            SessionId id = SessionId.ofKey(OwnKeys.SESSIONS, entry.getKey());
+                            SessionRecord session = SessionRecord.parse(id, entry);
+                            if (id != null && session != null && wanted.test(session)) {
+                                list.add(session.json(id, entry));
                             }
                         }
                         long newest = found.stream()

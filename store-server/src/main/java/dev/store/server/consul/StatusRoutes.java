@@ -1,5 +1,6 @@
 package dev.store.server.consul;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.store.api.v1.ClusterGrpc;
@@ -7,6 +8,7 @@ import dev.store.api.v1.Member;
 import dev.store.api.v1.MemberRole;
 import dev.store.api.v1.MembersRequest;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** What tells of the cluster and of the agent that a caller believes to speak to. */
@@ -25,10 +27,41 @@ final class StatusRoutes {
                 .get("agent/members", ask -> members(ask).thenApply(StatusRoutes::list))
                 .getPublic("catalog/datacenters", ask -> Answer.json(Json.array(List.of(Nodes.DATACENTER)))
                         .now())
+                .get("operator/raft/configuration", StatusRoutes::raftConfiguration)
                 .put("event/fire/", ask -> {
-                    throw new ConsulException(501, "events are not offered (expected: keys, which can be watched)");
+                    throw new ConsulException(501, "Store does not offer events: write a key and watch it instead");
                 })
-                .getPublic("event/list", ask -> Answer.json(Json.array()).now());
+                .getPublic("event/list", StatusRoutes::events);
+    }
+
+    /** There are no events, so the index stays 1, and a blocking query lasts until its timeout. */
+    private static CompletableFuture<Answer> events(Ask ask) {
+        Waits.Watch never = (index, changed) -> {
+            if (index != 1) {
+                changed.complete(0L);
+            }
+            var unused = ask.context().log().whenComplete().thenRun(() -> changed.complete(0L));
+        };
+        return Waits.answer(
+                ask, never, (read, known) -> Answer.json(Json.array()).at(1).now());
+    }
+
+    private static CompletableFuture<Answer> raftConfiguration(Ask ask) {
+        return ask.call(ClusterGrpc.getMembersMethod(), MembersRequest.getDefaultInstance())
+                .thenApply(response -> {
+                    ObjectNode json = Json.object();
+                    ArrayNode servers = json.putArray("Servers");
+                    for (Member member : response.getMembersList()) {
+                        servers.addObject()
+                                .put("ID", Nodes.id(member.getName()))
+                                .put("Node", member.getName())
+                                .put("Address", member.getRaftEndpoint())
+                                .put("Leader", member.getRole() == MemberRole.MEMBER_ROLE_LEADER)
+                                .put("ProtocolVersion", "3")
+                                .put("Voter", member.getRole() != MemberRole.MEMBER_ROLE_LEARNER);
+                    }
+                    return Answer.json(json.put("Index", response.getHeader().getRevision()));
+                });
     }
 
     private static CompletableFuture<List<Member>> members(Ask ask) {
@@ -78,6 +111,16 @@ final class StatusRoutes {
                 .put("Status", 1);
         member.putObject("Tags").put("role", "node").put("dc", Nodes.DATACENTER);
         json.putObject("Meta");
-        return Answer.json(json).now();
+        ObjectNode stats = json.putObject("Stats");
+        stats.putObject("build").put("version", VERSION);
+        stats.putObject("consul").put("server", "true").put("known_datacenters", "1");
+        // The route is public, so a caller without a valid credential gets the response without the Raft state.
+        return ask.backend().permissions(ask).handle((permissions, failure) -> {
+            if (failure == null && LocalMember.maySeeCluster(permissions)) {
+                ask.member().stats().forEach((section, values) -> stats.withObjectProperty(section)
+                        .setAll(Json.object(new TreeMap<>(values))));
+            }
+            return Answer.json(json);
+        });
     }
 }

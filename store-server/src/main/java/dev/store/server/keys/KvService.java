@@ -1,6 +1,7 @@
 package dev.store.server.keys;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.CompactRequest;
@@ -20,6 +21,7 @@ import dev.store.api.v1.TxnResponse;
 import dev.store.api.v1.TxnResult;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
+import dev.store.raft.access.ConsulKeys;
 import dev.store.raft.access.NameSpan;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RequestRights;
@@ -135,7 +137,9 @@ public final class KvService implements BindableService {
     }
 
     private CompletableFuture<TxnResponse> txn(Caller caller, TxnRequest request) {
-        boolean writes = TxnRequests.check(request.getTxn());
+        int maxOperations =
+                caller.via().equals(ConsulKeys.INTERFACE) ? ConsulKeys.TXN_OPERATIONS : Limits.TXN_OPERATIONS;
+        boolean writes = TxnRequests.check(request.getTxn(), maxOperations);
         if (!writes) {
             return reads.large(
                     request.getRead(),

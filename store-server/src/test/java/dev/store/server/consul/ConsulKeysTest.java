@@ -13,7 +13,9 @@ import dev.store.api.v1.PutRequest;
 import dev.store.server.consul.ConsulClient.Answer;
 import dev.store.server.testing.OneNode;
 import dev.store.server.testing.TestCluster;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -230,6 +232,107 @@ class ConsulKeysTest extends OneNode {
         assertThat(consul.get(key + "/?recurse").index()).isEqualTo(after);
         assertThat(consul.get(key + "/?recurse&wait=20ms&index=" + after).index())
                 .isEqualTo(after);
+    }
+
+    @Test
+    void aWriteThatChangesNothingKeepsTheIndex() {
+        for (String query : List.of("", "?flags=7", "?acquire=" + session(""))) {
+            for (String value : List.of("small", "large".repeat(2_000))) {
+                consul.put(key + query, value);
+                long index = consul.get(key).index();
+
+                assertThat(consul.put(key + query, value).body()).isEqualTo("true");
+
+                assertThat(consul.get(key).index()).isEqualTo(index);
+            }
+        }
+    }
+
+    @Test
+    void aTransactionReplacesATreeAndReadsItsOwnWrites() {
+        consul.put(key + "/kept?flags=3", "1");
+        consul.put(key + "/old", "1");
+
+        JsonNode results = txn(List.of(
+                        op("delete-tree", "/"), op("set", "/kept"), op("set", "/new"), op("get-tree", "/")))
+                .json()
+                .get("Results");
+
+        assertThat(results.findValuesAsText("Key"))
+                .map(found -> found.substring(name().length()))
+                .containsExactly("/kept", "/new", "/kept", "/new");
+        assertThat(consul.get(key + "/?recurse").json())
+                .containsExactly(results.get(2).get("KV"), results.get(3).get("KV"));
+    }
+
+    @Test
+    void aTransactionLocks128Keys() {
+        String lock = ",\"Flags\":1,\"Session\":\"" + session("") + "\"}}";
+        List<String> ops = IntStream.range(0, 128)
+                .mapToObj(i -> op("lock", "/" + i).replace("}}", lock))
+                .toList();
+
+        assertThat(txn(ops).json().get("Results")).hasSize(128);
+        assertThat(txn(ops.stream().map(op -> op.replace("\"lock", "\"unlock")).toList())
+                        .json()
+                        .get("Results"))
+                .hasSize(128);
+    }
+
+    @Test
+    void aLockWithoutASessionIsAnErrorOfItsOperation() {
+        Answer refused = txn(List.of(op("lock", ""), op("get", "")));
+
+        assertThat(refused.status()).isEqualTo(409);
+        assertThat(refused.json().findValuesAsText("What"))
+                .containsExactly("missing session", "key \"" + name() + "\" doesn't exist");
+    }
+
+    @Test
+    void getTreeReturnsTheWholeTreeOrAnError() {
+        String value = "x".repeat(500_000);
+        IntStream.range(0, 3).forEach(i -> consul.put(key + "/" + i, value));
+        assertThat(txn(List.of(op("get-tree", "/"))).json().get("Results")).hasSize(3);
+
+        IntStream.range(3, 9).forEach(i -> consul.put(key + "/" + i, value));
+        assertThat(txn(List.of(op("get-tree", "/"))).status()).isEqualTo(413);
+    }
+
+    @Test
+    void aRequestForAnotherClusterIsRefused() {
+        for (String parameter : List.of("dc", "partition", "peer")) {
+            Answer refused = consul.put(key + "?" + parameter + "=other", "1");
+
+            assertThat(refused.status()).isIn(400, 500);
+            assertThat(refused.body()).contains(parameter);
+        }
+        assertThat(txn(List.of(op("set", "").replace("}}", ",\"Namespace\":\"other\"}}")))
+                        .body())
+                .startsWith("Namespace");
+        assertThat(consul.get(key + "?dc=dc1&partition=default").status()).isEqualTo(404);
+    }
+
+    @Test
+    void statusRoutesShowTheClusterAndOtherRoutesSayThatTheyAreNotOffered() {
+        assertThat(consul.get("agent/self").json().at("/Stats/raft/state").asText())
+                .isEqualTo("Leader");
+        assertThat(consul.get("operator/raft/configuration").json().at("/Servers/0/Address"))
+                .isEqualTo(consul.get("status/leader").json());
+        long start = System.nanoTime();
+        assertThat(consul.get("event/list?index=1&wait=50ms").body()).isEqualTo("[]");
+        assertThat(System.nanoTime() - start).isGreaterThan(50_000_000);
+        for (String path : List.of("snapshot", "agent/metrics", "operator/keyring", "acl/token/self")) {
+            assertThat(consul.get(path).status()).isEqualTo(404);
+            assertThat(consul.get(path).body()).startsWith("Store does not offer \"/v1/" + path);
+        }
+    }
+
+    private String op(String verb, String rest) {
+        return "{\"KV\":{\"Verb\":\"" + verb + "\",\"Key\":\"" + name() + rest + "\"}}";
+    }
+
+    private Answer txn(List<String> ops) {
+        return consul.put("txn", "[" + String.join(",", ops) + "]");
     }
 
     @Test

@@ -214,7 +214,7 @@ class ConsulServicesTest extends OneNode {
                 consul.put("agent/service/register", "[".repeat(5_000)),
                 consul.put("agent/service/register", "{\"Name\":\"a\",\"Check\":{\"Args\":[\"sh\"]}}"),
                 consul.put("agent/service/register", "{\"Name\":\"a\",\"Check\":{\"HTTP\":\"http://example.org/\"}}"),
-                consul.put("session/create", "{\"TTL\":\"1s\"}"),
+                consul.put("session/create", "{\"LockDelay\":\"soon\"}"),
                 consul.put("txn", "{}"),
                 consul.get("health/service/"),
                 consul.get("health/service/x?index=a"),

@@ -129,7 +129,10 @@ class ConsulTeamsTest {
         ok(as("root", 0).put("txn", neighbour.replace("VERB", "set")));
         for (int member = 0; member < 3; member++) {
             ConsulClient exact = as("exact", member);
-            String session = session(exact);
+            String session = ok(exact.put("session/create", "{\"LockDelay\":\"1ms\"}"))
+                    .json()
+                    .path("ID")
+                    .asText();
             isTrue(exact.put("kv/a/db", "1"));
             isTrue(exact.put("kv/a/db?flags=7&acquire=" + session, "2"));
             Answer held = ok(exact.get("kv/a/db"));
@@ -167,7 +170,7 @@ class ConsulTeamsTest {
             assertThat(blind.get("kv/a/plain").status()).isEqualTo(403);
             isTrue(blind.delete("kv/a/plain"));
         }
-        assertThat(a.get("kv/a/locked").body()).contains(session, "\"LockIndex\":1");
+        assertThat(a.get("kv/a/locked").body()).contains(session, "\"LockIndex\":0");
     }
 
     @Test
