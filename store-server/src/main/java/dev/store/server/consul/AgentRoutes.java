@@ -2,302 +2,190 @@ package dev.store.server.consul;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.hash.Hashing;
+import com.linecorp.armeria.common.HttpData;
 import dev.store.api.v1.AccessAction;
-import dev.store.api.v1.DeregisterRequest;
-import dev.store.api.v1.DiscoveryGrpc;
-import dev.store.api.v1.HealthStatus;
-import dev.store.api.v1.HeartbeatOutcome;
-import dev.store.api.v1.HeartbeatRequest;
-import dev.store.api.v1.Instance;
-import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.InstanceState;
-import dev.store.api.v1.RegisterRequest;
-import dev.store.api.v1.UpdateCheckRequest;
-import dev.store.api.v1.UpdateInstanceRequest;
-import dev.store.server.consul.Shown.Verdict;
+import dev.store.server.records.Instances;
+import dev.store.server.records.KnownInstance;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import java.util.function.UnaryOperator;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** {@code /v1/agent/}: what callers would ask of the agent of their host, which is every member for all. */
+/** The routes below {@code /v1/agent/} that show the services and checks of the caller's host. */
 final class AgentRoutes {
-    private static final int MAX_REASON = 1_024;
+    private static final AccessAction READ = AccessAction.ACCESS_ACTION_READ;
+    private static final Duration HASH_WAIT_MAX = Duration.ofMinutes(10);
+    private static final int HASH_CHARACTERS = 16;
 
-    private final Places places = new Places();
+    /** From the best to the worst. */
+    private static final List<String> STATES = List.of("passing", "warning", "critical", "maintenance");
+
+    private final RecentOutputs outputs = new RecentOutputs();
 
     void add(ConsulRoutes routes) {
-        routes.put("agent/service/register", this::register)
-                .put("agent/service/deregister/", this::deregister)
-                .put("agent/service/maintenance/", this::maintenance)
-                .get("agent/services", ask -> own(ask, AgentRoutes::services))
-                .get("agent/checks", ask -> own(ask, AgentRoutes::checks))
-                .get("agent/service/", ask -> places.read(ask, ask.name("service ID"), ref -> state(ask, ref))
-                        .thenApply(state -> Answer.json(new Shown(state).service())))
-                .get("agent/health/service/id/", ask -> places.read(ask, ask.name("service ID"), ref -> state(ask, ref))
-                        .thenApply(state -> health(ask, List.of(state))))
-                .get("agent/health/service/name/", this::healthOfName)
-                .put("agent/check/register", this::registerCheck)
-                .put("agent/check/deregister/", this::deregisterCheck)
-                .put("agent/check/pass/", ask -> report(ask, HealthStatus.HEALTH_STATUS_PASSING, note(ask)))
-                .put("agent/check/warn/", ask -> report(ask, HealthStatus.HEALTH_STATUS_WARNING, note(ask)))
-                .put("agent/check/fail/", ask -> report(ask, HealthStatus.HEALTH_STATUS_CRITICAL, note(ask)))
-                .put("agent/check/update/", ask -> {
-                    JsonNode body = Json.read(ask.body());
-                    HealthStatus status = CheckForm.initial(Json.text(body, "Status"));
-                    if (status == HealthStatus.HEALTH_STATUS_UNSPECIFIED) {
-                        throw ConsulException.badRequest("Invalid check status: ''");
-                    }
-                    return report(ask, status, Json.text(body, "Output"));
-                });
-    }
-
-    private static String note(Ask ask) {
-        return ask.params().text("note");
-    }
-
-    private CompletableFuture<Answer> register(Ask ask) {
-        return register(ask, Registration.of(Json.read(ask.body()), "Name", "", ask.from(), List.of()));
-    }
-
-    private CompletableFuture<Answer> register(Ask ask, Instance instance) {
-        return ask.call(
-                        DiscoveryGrpc.getRegisterMethod(),
-                        RegisterRequest.newBuilder()
-                                .setNamespace(ask.namespace())
-                                .setInstance(instance)
-                                .build())
-                .thenApply(response -> {
-                    places.registered(ask, instance, response.getHeader().getRevision());
-                    return Answer.empty(200);
-                });
-    }
-
-    private CompletableFuture<Answer> deregister(Ask ask) {
-        return places.service(ask, ask.name("service ID"), ref -> ask.call(
-                                DiscoveryGrpc.getDeregisterMethod(),
-                                DeregisterRequest.newBuilder()
-                                        .setNamespace(ask.namespace())
-                                        .setRef(ref)
-                                        .build())
-                        .thenApply(response -> {
-                            if (!response.getFound()) {
-                                throw Places.gone(ref);
-                            }
-                            return response;
-                        }))
-                .thenApply(done -> Answer.empty(200));
-    }
-
-    private CompletableFuture<Answer> maintenance(Ask ask) {
-        if (ask.params().text("enable").isEmpty()) {
-            throw ConsulException.badRequest("Missing value for enable");
-        }
-        boolean enable = ask.params().isTrue("enable");
-        String reason = ask.params().text("reason");
-        if (reason.length() > MAX_REASON) {
-            throw ConsulException.badRequest("reason: too long (expected: at most " + MAX_REASON + " characters)");
-        }
-        return places.service(ask, ask.name("service ID"), ref -> {
-                    UpdateInstanceRequest.Builder change = UpdateInstanceRequest.newBuilder()
-                            .setNamespace(ask.namespace())
-                            .setRef(ref)
-                            .setDraining(enable);
-                    if (enable && !reason.isEmpty()) {
-                        change.putMetadata(Shown.REASON, reason);
-                    } else {
-                        change.addMetadataRemoved(Shown.REASON);
-                    }
-                    return ask.call(DiscoveryGrpc.getUpdateInstanceMethod(), change.build());
+        new AgentWrites(outputs).add(routes);
+        routes.get("agent/services", AgentRoutes::services)
+                .get("agent/checks", this::checks)
+                .get("agent/service/", ask -> {
+                    Duration wait = ask.params().duration("wait");
+                    Duration bounded =
+                            wait == null || wait.isZero() || wait.compareTo(HASH_WAIT_MAX) > 0 ? HASH_WAIT_MAX : wait;
+                    return service(ask, System.nanoTime() + bounded.toNanos());
                 })
-                .thenApply(done -> Answer.empty(200));
+                .get("agent/health/service/id/", this::healthOfId)
+                .get("agent/health/service/name/", this::healthOfName);
     }
 
-    /** Takes the report of a check, which is a sign of life too. */
-    private CompletableFuture<Answer> report(Ask ask, HealthStatus status, String output) {
-        String check = ask.name("check ID");
-        return places.check(
-                        ask, check, ref -> beat(ask, ref).thenCompose(alive -> said(ask, ref, check, status, output)))
-                .thenApply(done -> Answer.empty(200));
-    }
-
-    private static CompletableFuture<?> beat(Ask ask, InstanceRef ref) {
-        HeartbeatRequest beat = HeartbeatRequest.newBuilder()
-                .setNamespace(ask.namespace())
-                .addRefs(ref)
-                .build();
-        return ask.call(DiscoveryGrpc.getHeartbeatMethod(), beat).thenApply(response -> {
-            if (response.getOutcomes(0) == HeartbeatOutcome.HEARTBEAT_OUTCOME_UNKNOWN) {
-                throw Places.gone(ref);
-            }
-            return response;
-        });
-    }
-
-    private static CompletableFuture<?> said(
-            Ask ask, InstanceRef ref, String check, HealthStatus status, String output) {
-        return ask.call(
-                        DiscoveryGrpc.getUpdateCheckMethod(),
-                        UpdateCheckRequest.newBuilder()
-                                .setNamespace(ask.namespace())
-                                .setRef(ref)
-                                .setCheck(check)
-                                .setStatus(status)
-                                .setOutput(output)
-                                .build())
-                .handle((done, failure) -> {
-                    // An instance that was registered elsewhere has signs of life only.
-                    if (failure != null
-                            && !(status == HealthStatus.HEALTH_STATUS_PASSING && Places.isWithoutCheck(failure))) {
-                        throw ConsulException.of(failure);
-                    }
-                    return status;
-                });
-    }
-
-    private static CompletableFuture<InstanceState> state(Ask ask, InstanceRef ref) {
-        return ServiceReads.one(ask, ref.getService()).thenApply(found -> among(found.instances(), ref));
-    }
-
-    private static InstanceState among(List<InstanceState> instances, InstanceRef ref) {
-        return instances.stream()
-                .filter(state -> Places.ref(state.getInstance()).equals(ref))
-                .findFirst()
-                .orElseThrow(() -> Places.gone(ref));
-    }
-
-    /** Registers a check of a service that is there; nodes have none of their own. */
-    private CompletableFuture<Answer> registerCheck(Ask ask) {
-        JsonNode check = Json.read(ask.body());
-        String service = Json.text(check, "ServiceID");
-        if (service.isEmpty()) {
-            throw ConsulException.badRequest("Missing ServiceID: checks belong to services here");
-        }
-        String name = Json.text(check, "Name");
-        if (name.isEmpty()) {
-            throw ConsulException.badRequest("Missing check name");
-        }
-        ObjectNode named = check.deepCopy();
-        if (Json.text(check, "CheckID").isEmpty() && Json.text(check, "ID").isEmpty()) {
-            named.put("CheckID", name);
-        }
-        return places.service(
-                ask,
-                service,
-                ref -> change(ask, ref, instance -> {
-                    Instance.Builder added = Instance.newBuilder().setId(instance.getId());
-                    Instance.Builder changed = instance.toBuilder();
-                    CheckForm.add(
-                            added.setAddress(instance.getAddress()).addAllPorts(instance.getPortsList()), named, 0, 1);
-                    changed.clearChecks();
-                    instance.getChecksList().stream()
-                            .filter(other ->
-                                    !other.getName().equals(added.getChecks(0).getName()))
-                            .forEach(changed::addChecks);
-                    return changed.clearPorts()
-                            .addAllPorts(added.getPortsList())
-                            .addChecks(added.getChecks(0))
-                            .setTtlMs(Math.max(instance.getTtlMs(), added.getTtlMs()))
-                            .build();
-                }));
-    }
-
-    private CompletableFuture<Answer> deregisterCheck(Ask ask) {
-        String check = ask.name("check ID");
-        return places.check(
-                ask,
-                check,
-                ref -> change(ask, ref, instance -> {
-                    Instance.Builder changed = instance.toBuilder().clearChecks();
-                    instance.getChecksList().stream()
-                            .filter(other -> !other.getName().equals(check))
-                            .forEach(changed::addChecks);
-                    boolean reported = changed.getChecksList().stream().anyMatch(other -> other.hasReported());
-                    return changed.setTtlMs(reported ? instance.getTtlMs() : 0).build();
-                }));
-    }
-
-    private CompletableFuture<Answer> change(Ask ask, InstanceRef ref, UnaryOperator<Instance> change) {
-        // The instance is not returned, so the permission to write it is enough. Registering checks that permission.
-        return ask.backend()
-                .instances(ask, ref.getService())
-                .thenCompose(instances ->
-                        register(ask, change.apply(among(instances, ref).getInstance())));
-    }
-
-    /** What was registered from the address of the caller, or runs there. */
-    private static CompletableFuture<Answer> own(Ask ask, Function<List<Shown>, ObjectNode> form) {
-        Filter filter = Filter.of(ask);
-        CompletableFuture<ServiceReads.Found> readable = ask.backend()
-                .requireSomeService(ask)
-                .thenCompose(permissions -> ServiceReads.some(
+    /** The instances of the caller's host that the caller may read. */
+    private static CompletableFuture<List<InstanceState>> own(Ask ask, Permissions permissions) {
+        return ServiceReads.some(
                         ask,
                         ask.read(),
                         permissions,
-                        service -> permissions.allows(AccessAction.ACCESS_ACTION_READ, service)));
-        return readable.thenApply(found -> {
-            List<Shown> own = new ArrayList<>();
-            for (InstanceState state : found.instances()) {
-                if (state.getFromAddress().equals(ask.from())
-                        || state.getInstance().getNode().equals(ask.from())) {
-                    own.add(new Shown(state));
-                }
-            }
-            ObjectNode all = form.apply(own);
-            ObjectNode wanted = Json.object();
-            all.properties().stream()
-                    .filter(field -> filter.test(field.getValue()))
-                    .forEach(field -> wanted.set(field.getKey(), field.getValue()));
-            return Answer.json(wanted);
+                        state -> Places.isOwn(state, ask.from())
+                                && permissions.allows(READ, state.getInstance().getService()))
+                .thenApply(ServiceReads.Found::instances);
+    }
+
+    private static CompletableFuture<Answer> services(Ask ask) {
+        Filter filter = Filter.of(ask, FilterType.SERVICE);
+        return ask.backend()
+                .requireSomeService(ask)
+                .thenCompose(permissions -> own(ask, permissions))
+                .thenApply(own -> byId(own, "ID", () -> own.stream()
+                        .map(state -> new Shown(state).agentService())
+                        .filter(filter)));
+    }
+
+    private CompletableFuture<Answer> checks(Ask ask) {
+        Filter filter = Filter.of(ask, FilterType.CHECK);
+        return ask.backend().requireSomeService(ask).thenCompose(permissions -> own(ask, permissions)
+                .thenApply(own -> {
+                    KnownInstance node = ask.backend().services().node(permissions.namespace(), ask.from());
+                    List<InstanceState> owners = new ArrayList<>(own);
+                    if (node != null && (!own.isEmpty() || permissions.allows(READ, Instances.NODES))) {
+                        owners.add(node.state());
+                    }
+                    return byId(own, "CheckID", () -> owners.stream()
+                            .flatMap(state -> outputs.checks(permissions.namespace(), state).stream())
+                            .filter(filter));
+                }));
+    }
+
+    private static Answer byId(List<InstanceState> instances, String field, Supplier<Stream<ObjectNode>> objects) {
+        return Answer.json(ServiceReads.weight(instances), () -> {
+            ObjectNode json = Json.object();
+            objects.get().forEach(object -> json.set(object.path(field).asText(), object));
+            return json;
         });
     }
 
-    private static ObjectNode services(List<Shown> own) {
-        ObjectNode json = Json.object();
-        own.forEach(shown -> json.set(shown.id(), shown.service()));
-        return json;
+    /** An instance, and a revision at which it was at least this new. */
+    private record Read(InstanceState state, long revision) {}
+
+    private static CompletableFuture<Read> read(Ask ask) {
+        String id = ask.name("service ID");
+        Backend backend = ask.backend();
+        return backend.requireSomeService(ask)
+                .thenCompose(permissions -> backend.places(ask, permissions))
+                .thenCompose(places -> {
+                    InstanceState state = places.service(id, READ).state();
+                    return backend.requireService(ask, READ, state.getInstance().getService())
+                            .thenApply(allowed -> new Read(state, places.revision()));
+                });
     }
 
-    private static ObjectNode checks(List<Shown> own) {
-        ObjectNode json = Json.object();
-        for (Shown shown : own) {
-            for (Verdict verdict : shown.verdicts()) {
-                json.set(verdict.id(), shown.check(verdict));
+    /** With {@code ?hash=}, waits until the definition no longer has that hash. */
+    private static CompletableFuture<Answer> service(Ask ask, long deadlineNanos) {
+        return read(ask).thenCompose(found -> {
+            ObjectNode json = new Shown(found.state).agentService();
+            String hash = Hashing.sha256()
+                    .hashBytes(Json.write(json, false))
+                    .toString()
+                    .substring(0, HASH_CHARACTERS);
+            long leftNanos = deadlineNanos - System.nanoTime();
+            if (leftNanos <= 0 || !hash.equals(ask.params().text("hash"))) {
+                return Answer.json(json.put("ContentHash", hash))
+                        .header("x-consul-contenthash", hash)
+                        .now();
             }
-        }
-        return json;
+            CompletableFuture<Long> changed = new CompletableFuture<>();
+            var timer = ask.context().eventLoop().schedule(() -> changed.complete(0L), leftNanos, TimeUnit.NANOSECONDS);
+            ServiceReads.changes(ask, found.state.getInstance().getService()).begin(found.revision, changed);
+            return changed.whenComplete((revision, failure) -> timer.cancel(false))
+                    .thenCompose(revision -> service(ask, deadlineNanos));
+        });
     }
 
+    private CompletableFuture<Answer> healthOfId(Ask ask) {
+        return read(ask).handle((found, failure) -> {
+            if (failure == null) {
+                ObjectNode json = health(ask, found.state);
+                return withStatus(ask, json, json.path("AggregatedStatus").asText());
+            }
+            ConsulException error = ConsulException.of(failure);
+            if (error.status() != 404) {
+                throw error;
+            }
+            ObjectNode none = Json.object().put("AggregatedStatus", "critical");
+            return withStatus(ask, none.putNull("Service").putNull("Checks"), "ServiceId " + ask.rest() + " not found");
+        });
+    }
+
+    /** A caller whose host has no instance, such as a load balancer, gets those of all hosts. */
     private CompletableFuture<Answer> healthOfName(Ask ask) {
         String name = ask.name("service name");
-        return ServiceReads.one(ask, name).thenApply(found -> {
-            if (found.instances().isEmpty()) {
-                throw ConsulException.notFound("ServiceName " + Json.shown(name) + " not found");
-            }
-            return health(ask, found.instances());
+        return ServiceReads.exactly(ask, name).thenApply(found -> {
+            List<InstanceState> all = found.instances().stream()
+                    .filter(state -> !StoredFields.source(state.getInstance()).equals(StoredFields.CATALOG))
+                    .toList();
+            List<InstanceState> own = all.stream()
+                    .filter(state -> Places.isOwn(state, ask.from()))
+                    .toList();
+            List<ObjectNode> list = (own.isEmpty() ? all : own)
+                    .stream().map(state -> health(ask, state)).toList();
+            String status = list.isEmpty()
+                    ? "ServiceName " + ask.rest() + " Not Found"
+                    : worst(list.stream()
+                            .map(each -> each.path("AggregatedStatus").asText()));
+            return withStatus(ask, Json.array().addAll(list), status);
         });
     }
 
-    /** The status of the answer says how the worst of them is. */
-    private static Answer health(Ask ask, List<InstanceState> states) {
-        HealthStatus worst = HealthStatus.HEALTH_STATUS_PASSING;
-        List<ObjectNode> list = new ArrayList<>();
-        for (InstanceState state : states) {
-            Shown shown = new Shown(state);
-            worst = shown.status().getNumber() > worst.getNumber() ? shown.status() : worst;
-            ObjectNode json = Json.object().put("AggregatedStatus", Shown.word(shown.status()));
-            json.set("Service", shown.service());
-            json.set("Checks", shown.checks());
-            list.add(json);
+    private ObjectNode health(Ask ask, InstanceState state) {
+        List<ObjectNode> checks = new ArrayList<>(outputs.checks(Backend.namespace(ask), state));
+        if (state.hasNode()) {
+            checks.addAll(outputs.checks(Backend.namespace(ask), state.getNode()));
         }
+        String status = state.getInstance().getDraining() ? "maintenance" : ShownChecks.word(state.getStatus());
+        ObjectNode json = Json.object().put("AggregatedStatus", status).set("Service", new Shown(state).agentService());
+        json.putArray("Checks").addAll(checks);
+        return json;
+    }
+
+    private static String worst(Stream<String> states) {
+        return states.max(Comparator.comparingInt(STATES::indexOf)).orElseThrow();
+    }
+
+    /** @param reason one of {@link #STATES}, or the text that says what was not found */
+    private static Answer withStatus(Ask ask, JsonNode json, String reason) {
         int status =
-                switch (worst) {
-                    case HEALTH_STATUS_PASSING -> 200;
-                    case HEALTH_STATUS_WARNING -> 429;
-                    default -> 503;
+                switch (reason) {
+                    case "passing" -> 200;
+                    case "warning" -> 429;
+                    case "critical", "maintenance" -> 503;
+                    default -> 404;
                 };
-        boolean one = ask.rest().isEmpty() || ask.context().path().contains("/service/id/");
-        return Answer.json(one ? list.get(0) : Json.array().addAll(list)).status(status);
+        boolean text = ask.params().text("format").equals("text")
+                || ask.context().request().headers().get("accept", "").startsWith("text/plain");
+        return (text ? Answer.bytes(HttpData.ofUtf8(reason)) : Answer.json(json))
+                .status(status)
+                .header("x-consul-reason", status == 404 ? "not found" : reason);
     }
 }

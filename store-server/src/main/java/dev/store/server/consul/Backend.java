@@ -1,35 +1,46 @@
 package dev.store.server.consul;
 
+import com.google.common.net.HostAndPort;
 import com.google.protobuf.ByteString;
+import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.AccessMode;
+import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.KeyValue;
+import dev.store.api.v1.Port;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
+import dev.store.raft.ReplicaInfo;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.access.Demand;
 import dev.store.raft.access.NameSpan;
 import dev.store.raft.access.Rights;
+import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.LeaseAccess;
 import dev.store.raft.keyspace.Requests;
 import dev.store.raft.keyspace.Scope;
-import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.lease.LeaseState;
 import dev.store.server.edge.ShownLeases;
 import dev.store.server.face.Core;
 import dev.store.server.http.Calls;
+import dev.store.server.records.Instances;
+import dev.store.server.records.KnownInstance;
 import dev.store.server.records.KnownService;
 import dev.store.server.records.KnownServices;
+import dev.store.server.records.NewestLevel;
 import dev.store.server.records.RecordCommand;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -38,6 +49,9 @@ import java.util.function.Predicate;
  * not list. A route must filter what it returns of this data by {@link Permissions}. Futures for a request complete on its event loop.
  */
 final class Backend {
+    /** The service under which Consul lists its servers. */
+    static final String MEMBERS = "consul";
+
     private static final Caller JOB = Caller.job("consul");
     private static final ReadOptions LOCAL = ReadOptions.newBuilder()
             .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
@@ -46,11 +60,13 @@ final class Backend {
     private final Calls calls;
     private final Core core;
     private final KnownServices services;
+    private final NewestLevel level;
 
     Backend(Calls calls, Core core, KnownServices services) {
         this.calls = calls;
         this.core = core;
         this.services = services;
+        this.level = new NewestLevel(core.replica(), core.records(), FeatureLevel.ADAPTER_PARITY);
     }
 
     Calls calls() {
@@ -75,6 +91,13 @@ final class Backend {
     CompletableFuture<Permissions> requireSomeService(Ask ask) {
         String namespace = namespace(ask);
         return admit(ask, (rights, caller) -> rights.demandSome(AccessKind.ACCESS_KIND_SERVICES, namespace));
+    }
+
+    /** Fails unless the caller may do something with one service. */
+    CompletableFuture<Permissions> requireService(Ask ask, AccessAction action, String service) {
+        Demand demand =
+                new Demand(List.of(action), AccessKind.ACCESS_KIND_SERVICES, namespace(ask), NameSpan.of(service));
+        return admit(ask, (rights, caller) -> rights.demand(demand));
     }
 
     /** Fails unless the caller may read all services of the namespace. */
@@ -118,19 +141,20 @@ final class Backend {
         return ask.onEventLoop(core.records().fresh(read));
     }
 
-    /** The instances of one service, after a linearizable read. */
-    CompletableFuture<List<InstanceState>> instances(Ask ask, String name) {
-        return fresh(ask, ReadOptions.getDefaultInstance()).thenApply(revision -> {
-            KnownService service = services.service(namespace(ask), name);
-            return service == null ? List.of() : service.instances();
-        });
+    /** This member's view of services. A route must filter what it returns of it. */
+    KnownServices services() {
+        return services;
     }
 
-    /** Computes something from all services of a namespace on the read pool, after a linearizable read. */
-    <T> CompletableFuture<T> fromAllServices(String namespace, Function<ServiceReads.Found, T> compute) {
-        return core.records().fresh(ReadOptions.getDefaultInstance()).thenCompose(revision -> core.reads()
-                .pool()
-                .submit(() -> compute.apply(find(namespace, revision, service -> true))));
+    /** Finds instances for a caller, after a linearizable read. */
+    CompletableFuture<Places> places(Ask ask, Permissions permissions) {
+        return fresh(ask, ReadOptions.getDefaultInstance())
+                .thenApply(revision -> new Places(services, permissions, ask.from(), revision));
+    }
+
+    /** Whether all members support node records and options of single checks. */
+    CompletableFuture<Boolean> isUpgraded(Ask ask) {
+        return ask.onEventLoop(level.isReached());
     }
 
     /** The entries of those keys that exist, by key, from one linearizable read. */
@@ -160,16 +184,6 @@ final class Backend {
                         })));
     }
 
-    /** The keys on a lease, from a linearizable read. */
-    CompletableFuture<List<ByteString>> leaseKeys(Ask ask, long leaseId) {
-        ByteString scope = Scope.user(namespace(ask)).prefix();
-        return ask.onEventLoop(
-                core.reads().large(ReadOptions.getDefaultInstance(), view -> core.replica().leaseKeys(leaseId).stream()
-                        .filter(key -> key.startsWith(scope))
-                        .map(ScopedKey::key)
-                        .toList()));
-    }
-
     /** Whether this member knows a lease. */
     boolean hasLease(long leaseId) {
         return core.replica().lease(leaseId).isPresent();
@@ -196,19 +210,51 @@ final class Backend {
         }
     }
 
-    /** The wanted services of a namespace in this member's view, which has reached at least the given revision. */
-    ServiceReads.Found find(String namespace, long revision, Predicate<String> wanted) {
+    /** The wanted instances of some services in this member's view, which has reached at least the given revision. */
+    ServiceReads.Found find(
+            String namespace, long revision, Collection<String> names, Predicate<InstanceState> wanted) {
         List<InstanceState> instances = new ArrayList<>();
-        List<String> names = new ArrayList<>();
         long index = 0;
-        for (String name : services.names(namespace)) {
-            KnownService service = wanted.test(name) ? services.service(namespace, name) : null;
+        for (String name : names) {
+            KnownService service = services.service(namespace, name);
             if (service != null) {
-                names.add(name);
-                instances.addAll(service.instances());
+                service.instances().stream().filter(wanted).forEach(instances::add);
                 index = Math.max(index, service.revision());
             }
         }
-        return new ServiceReads.Found(instances, names, index, Math.max(revision, index));
+        return new ServiceReads.Found(instances, List.of(), index, Math.max(revision, index));
+    }
+
+    /** The members of the cluster as the instances of {@link #MEMBERS}, at their Raft addresses. Only the default namespace has them. */
+    List<InstanceState> members(String namespace) {
+        if (!namespace.equals(Requests.namespace(""))) {
+            return List.of();
+        }
+        List<InstanceState> members = new ArrayList<>();
+        Set<String> hosts = new HashSet<>();
+        for (ReplicaInfo.MemberAddress member : core.replica().info().members()) {
+            HostAndPort raft = HostAndPort.fromString(member.raftEndpoint());
+            InstanceState.Builder state = InstanceState.newBuilder()
+                    .setInstance(Instance.newBuilder()
+                            .setService(MEMBERS)
+                            .setNode(raft.getHost())
+                            .setId(hosts.add(raft.getHost()) ? MEMBERS : MEMBERS + "-" + member.name())
+                            .setAddress(raft.getHost())
+                            .addPorts(Port.newBuilder().setNumber(raft.getPortOrDefault(0)))
+                            .putAdapterFields(Instances.CONSUL_ADDRESS, ""))
+                    .setStatus(HealthStatus.HEALTH_STATUS_PASSING)
+                    .setCreateRevision(1)
+                    .setModRevision(1);
+            KnownInstance node = services.node(namespace, raft.getHost());
+            if (node != null) {
+                state.setNode(node.state())
+                        .setStatus(node.state().getStatus())
+                        .setDrainedByNode(node.registered().getDraining())
+                        .getInstanceBuilder()
+                        .setDraining(node.registered().getDraining());
+            }
+            members.add(state.build());
+        }
+        return members;
     }
 }

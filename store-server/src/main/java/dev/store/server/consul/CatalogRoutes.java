@@ -1,231 +1,224 @@
 package dev.store.server.consul;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.store.api.v1.AccessAction;
-import dev.store.api.v1.DeregisterRequest;
-import dev.store.api.v1.DiscoveryGrpc;
-import dev.store.api.v1.Instance;
-import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.InstanceState;
-import dev.store.api.v1.RegisterRequest;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import dev.store.server.records.Instances;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.function.Predicate;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/catalog/} and {@code /v1/health/}: what is registered, by whichever interface. */
+/** The routes below {@code /v1/catalog/} and {@code /v1/health/}. They show what is registered, through whichever interface. */
 final class CatalogRoutes {
+    private static final List<String> STATES =
+            List.of("any", "passing", "warning", "critical", "unknown", "maintenance");
+
+    /** A node can be named by a prefix of its id that is at least this long. */
+    private static final int ID_PREFIX_MIN = 2;
+
     private final WrittenLists written = new WrittenLists();
 
     void add(ConsulRoutes routes) {
-        routes.get("catalog/services", ask -> all(ask, CatalogRoutes::names))
-                .get("catalog/nodes", ask -> all(ask, CatalogRoutes::nodes))
-                .get("catalog/service/", ask -> service(ask, "catalog", false, Shown::row))
-                .getPublic("catalog/connect/", ask -> Answer.json(Json.array()).now())
+        routes.get("catalog/services", CatalogRoutes::names)
+                .get("catalog/nodes", CatalogRoutes::nodes)
+                .get("catalog/service/", ask -> service(ask, "catalog", FilterType.ROW, Shown::row))
+                .getPublic("catalog/connect/", CatalogRoutes::none)
                 .get("catalog/node/", ask -> node(ask, false))
                 .get("catalog/node-services/", ask -> node(ask, true))
-                .put("catalog/register", CatalogRoutes::register)
-                .put("catalog/deregister", CatalogRoutes::deregister)
-                .get(
-                        "health/service/",
-                        ask -> service(ask, "health", ask.params().isTrue("passing"), Shown::health))
-                .getPublic("health/connect/", ask -> Answer.json(Json.array()).now())
-                .get("health/checks/", ask -> {
-                    String service = ask.name("service name");
-                    return Waits.answer(ask, ServiceReads.changes(ask, service), (read, known) -> ServiceReads.one(
-                                    ask, read, service)
-                            .thenApply(found -> checks(ask, found, known, false, check -> true)));
-                })
-                .get("health/node/", ask -> {
-                    String node = ask.name("node name");
-                    return all(ask, (found, known) -> checks(ask, on(node, found), known, true, check -> true));
-                })
-                .get("health/state/", ask -> {
-                    String status = ask.name("check state");
-                    if (!List.of("any", "passing", "warning", "critical").contains(status)) {
-                        throw ConsulException.badRequest("Invalid state: " + Json.shown(status));
-                    }
-                    return all(
-                            ask,
-                            (found, known) -> checks(
-                                    ask,
-                                    found,
-                                    known,
-                                    true,
-                                    check -> status.equals("any")
-                                            || check.path("Status").asText().equals(status)));
-                });
+                .put("catalog/register", CatalogWrites::register)
+                .put("catalog/deregister", CatalogWrites::deregister)
+                .get("health/service/", ask -> service(ask, "health", FilterType.HEALTH, Shown::health))
+                .getPublic("health/connect/", CatalogRoutes::none)
+                .get("health/checks/", CatalogRoutes::checksOfService)
+                .get("health/node/", CatalogRoutes::checksOfNode)
+                .get("health/state/", CatalogRoutes::checksInState);
+    }
+
+    /** No service supports Connect, so the list is always empty, and a blocking query waits for its whole time. */
+    private static CompletableFuture<Answer> none(Ask ask) {
+        ask.name("service name");
+        return Waits.answer(ask, (index, changed) -> {}, (read, known) -> Answer.json(Json.array())
+                .now());
     }
 
     private CompletableFuture<Answer> service(
-            Ask ask, String name, boolean passing, java.util.function.Function<Shown, ObjectNode> form) {
+            Ask ask, String route, FilterType type, Function<Shown, ObjectNode> form) {
         String service = ask.name("service name");
-        Filter.of(ask);
-        WrittenLists.Asked asked = new WrittenLists.Asked(name, ask.namespace(), service, passing);
-        boolean plain = WrittenLists.isPlain(ask.params());
+        Filter filter = Filter.of(ask, type);
+        boolean passing = route.equals("health") && ask.params().isTrue("passing");
+        List<String> tags = ask.params().texts("tag");
+        WrittenLists.Asked asked = new WrittenLists.Asked(route, ask.namespace(), service, passing);
         Waits.Query query =
                 (read, known) -> ServiceReads.one(ask, read, service).thenCompose(found -> {
-                    Answer answer = Selected.list(ask, found, known, passing, form);
-                    return plain ? written.keep(ask, asked, found, answer) : answer.now();
+                    Answer answer = list(found, known, () -> onWantedNodes(ask, found)
+                            .sorted(near(ask, (InstanceState state) -> Instances.host(state.getInstance()))
+                                    .thenComparing(Shown.ORDER))
+                            .map(Shown::new)
+                            .filter(shown -> shown.hasTags(tags) && (!passing || shown.isPassing()))
+                            .map(form)
+                            .filter(filter));
+                    return WrittenLists.isPlain(ask, service) ? written.keep(ask, asked, found, answer) : answer.now();
                 });
-        return Waits.answer(ask, ServiceReads.changes(ask, service), plain ? written.around(ask, asked, query) : query);
+        return Waits.answer(ask, ServiceReads.changesIgnoringCase(ask, service), written.around(ask, asked, query));
+    }
+
+    private static Stream<InstanceState> onWantedNodes(Ask ask, ServiceReads.Found found) {
+        return found.instances().stream()
+                .filter(state ->
+                        !ask.params().has("node-meta") || CatalogNode.of(state).fits(ask.params()));
+    }
+
+    /** Store measures no round-trip times, so {@code ?near=} only puts the named node first. */
+    private static <T> Comparator<T> near(Ask ask, Function<T, String> node) {
+        String near = ask.params().text("near");
+        String name = near.equals("_agent") || near.equals("_ip") ? ask.from() : near;
+        return Comparator.comparing(item -> !node.apply(item).equalsIgnoreCase(name));
+    }
+
+    private static Answer list(ServiceReads.Found found, long known, Supplier<Stream<ObjectNode>> objects) {
+        return Answer.json(
+                        found.weight(), () -> Json.array().addAll(objects.get().toList()))
+                .at(found.index(known));
     }
 
     private static CompletableFuture<Answer> all(Ask ask, BiFunction<ServiceReads.Found, Long, Answer> form) {
-        Filter.of(ask);
         return Waits.answer(ask, ServiceReads.changes(ask), (read, known) -> ServiceReads.all(ask, read)
                 .thenApply(found -> form.apply(found, known)));
     }
 
-    /** Names of services with the tags of their instances. */
-    private static Answer names(ServiceReads.Found found, long known) {
-        Map<String, TreeSet<String>> tags = new TreeMap<>();
-        for (InstanceState state : found.instances()) {
-            tags.computeIfAbsent(state.getInstance().getService(), name -> new TreeSet<>())
-                    .addAll(state.getInstance().getTagsList());
+    /** The names of services, with the tags of their instances. */
+    private static CompletableFuture<Answer> names(Ask ask) {
+        Filter filter = Filter.of(ask, FilterType.ROW);
+        boolean filtered = ask.params().has("filter");
+        return all(ask, (found, known) -> Answer.json(found.weight(), () -> {
+                    Map<String, TreeSet<String>> tags = new TreeMap<>();
+                    onWantedNodes(ask, found)
+                            .filter(state -> !filtered || filter.test(new Shown(state).row()))
+                            .map(InstanceState::getInstance)
+                            .forEach(instance -> tags.computeIfAbsent(instance.getService(), name -> new TreeSet<>())
+                                    .addAll(Shown.tags(instance)));
+                    ObjectNode json = Json.object();
+                    tags.forEach((name, some) -> json.set(name, Json.array(some)));
+                    return json;
+                })
+                .at(found.index(known)));
+    }
+
+    /** All nodes by their names in any letter case: those with a record, those with an instance, and the caller's. */
+    private static Map<String, CatalogNode> nodes(Ask ask, ServiceReads.Found found) {
+        Map<String, CatalogNode> nodes = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        Stream.concat(found.nodes().stream(), found.instances().stream())
+                .forEach(state ->
+                        nodes.computeIfAbsent(Instances.host(state.getInstance()), name -> CatalogNode.of(state)));
+        nodes.computeIfAbsent(ask.from(), CatalogNode::ofHost);
+        return nodes;
+    }
+
+    private static CompletableFuture<Answer> nodes(Ask ask) {
+        Filter filter = Filter.of(ask, FilterType.NODE);
+        return all(
+                ask,
+                (found, known) -> list(found, known, () -> nodes(ask, found).values().stream()
+                        .filter(node -> node.fits(ask.params()))
+                        .sorted(near(ask, CatalogNode::name))
+                        .map(CatalogNode::json)
+                        .filter(filter)));
+    }
+
+    private static Stream<InstanceState> on(String node, ServiceReads.Found found) {
+        return found.instances().stream()
+                .filter(state -> Instances.host(state.getInstance()).equalsIgnoreCase(node))
+                .sorted(Shown.ORDER);
+    }
+
+    private static @Nullable CatalogNode byNameOrId(Map<String, CatalogNode> nodes, String name) {
+        CatalogNode named = nodes.get(name);
+        if (named != null || name.length() < ID_PREFIX_MIN) {
+            return named;
         }
-        ObjectNode json = Json.object();
-        tags.forEach((name, some) -> json.set(name, Json.array(some)));
-        return Answer.json(json).at(found.index(known));
-    }
-
-    private static Answer nodes(ServiceReads.Found found, long known) {
-        Map<String, JsonNode> nodes = new TreeMap<>();
-        found.instances()
-                .forEach(
-                        state -> nodes.computeIfAbsent(state.getInstance().getNode(), name -> new Shown(state).node()));
-        ArrayNode list = Json.array();
-        nodes.values().forEach(list::add);
-        return Answer.json(list).at(found.index(known));
-    }
-
-    private static ServiceReads.Found on(String node, ServiceReads.Found found) {
-        return new ServiceReads.Found(
-                found.instances().stream()
-                        .filter(state -> state.getInstance().getNode().equals(node))
-                        .toList(),
-                found.services(),
-                found.index(),
-                found.revision());
+        List<CatalogNode> fitting = nodes.values().stream()
+                .filter(node -> node.id().regionMatches(true, 0, name, 0, name.length()))
+                .toList();
+        return fitting.size() == 1 ? fitting.get(0) : null;
     }
 
     private static CompletableFuture<Answer> node(Ask ask, boolean list) {
-        String node = ask.name("node name");
-        return all(ask, (all, known) -> {
-            ServiceReads.Found found = on(node, all);
-            if (found.instances().isEmpty()) {
-                return Answer.json(NullNode.getInstance()).at(found.index(known));
-            }
-            ObjectNode json = Json.object();
-            json.set("Node", new Shown(found.instances().get(0)).node());
-            ArrayNode services = Json.array();
-            ObjectNode byId = Json.object();
-            for (InstanceState state : found.instances()) {
-                ObjectNode service = new Shown(state).service();
-                services.add(service);
-                byId.set(state.getInstance().getId(), service);
-            }
-            json.set("Services", list ? services : byId);
-            return Answer.json(json).at(found.index(known));
-        });
-    }
-
-    private static Answer checks(
-            Ask ask, ServiceReads.Found found, long known, boolean nodes, Predicate<JsonNode> wanted) {
-        Filter filter = Filter.of(ask);
-        return Answer.json(found.weight(), () -> {
-                    ArrayNode list = Json.array();
-                    Map<String, JsonNode> seen = new LinkedHashMap<>();
-                    for (InstanceState state : found.instances()) {
-                        for (JsonNode check : new Shown(state).checks()) {
-                            boolean ofNode = check.path("ServiceID").asText().isEmpty();
-                            if ((!ofNode
-                                            || (nodes
-                                                    && seen.putIfAbsent(
-                                                                    state.getInstance()
-                                                                            .getNode(),
-                                                                    check)
-                                                            == null))
-                                    && wanted.test(check)
-                                    && filter.test(check)) {
-                                list.add(check);
-                            }
-                        }
+        String name = ask.name("node name");
+        Filter filter = Filter.of(ask, FilterType.SERVICE);
+        return all(ask, (found, known) -> Answer.json(found.weight(), () -> {
+                    CatalogNode node = byNameOrId(nodes(ask, found), name);
+                    if (node == null) {
+                        return list ? Json.object().putNull("Node").putNull("Services") : NullNode.getInstance();
                     }
-                    return list;
+                    List<ObjectNode> services = on(node.name(), found)
+                            .map(state -> new Shown(state).service())
+                            .filter(filter)
+                            .toList();
+                    ObjectNode json = Json.object().set("Node", node.json());
+                    if (!list) {
+                        ObjectNode byId = json.putObject("Services");
+                        services.forEach(service -> byId.set(service.path("ID").asText(), service));
+                    } else if (services.isEmpty() && !ask.params().has("filter")) {
+                        json.putNull("Services");
+                    } else {
+                        json.putArray("Services").addAll(services);
+                    }
+                    return json;
                 })
-                .at(found.index(known));
+                .at(found.index(known)));
     }
 
-    /** Somebody registers for others: what he says of checks holds until he says something else. */
-    private static CompletableFuture<Answer> register(Ask ask) {
-        JsonNode body = Json.read(ask.body());
-        String node = Json.text(body, "Node");
-        String address = Json.text(body, "Address");
-        if (node.isEmpty() || address.isEmpty()) {
-            throw ConsulException.badRequest("Must provide node and address");
-        }
-        if (Json.field(body, "Service").isMissingNode()) {
-            throw ConsulException.badRequest("Must provide a service: nodes are known by their services only");
-        }
-        List<JsonNode> checks = new ArrayList<>();
-        if (!Json.field(body, "Check").isMissingNode()) {
-            checks.add(Json.part(body, "Check"));
-        }
-        Json.list(body, "Checks").forEach(checks::add);
-        Instance instance = Registration.of(Json.part(body, "Service"), "Service", node, address, checks);
-        return ask.call(
-                        DiscoveryGrpc.getRegisterMethod(),
-                        RegisterRequest.newBuilder()
-                                .setNamespace(ask.namespace())
-                                .setInstance(instance)
-                                .build())
-                .thenApply(done -> Answer.bool(true));
+    private static Stream<ObjectNode> checks(Ask ask, Stream<CatalogNode> nodes, Stream<InstanceState> instances) {
+        return Stream.concat(
+                        nodes.flatMap(node -> node.checks().stream()),
+                        instances.flatMap(state -> ShownChecks.of(state).stream()))
+                .sorted(near(ask, (JsonNode check) -> check.path("Node").asText())
+                        .thenComparing(ShownChecks.ORDER));
     }
 
-    private static CompletableFuture<Answer> deregister(Ask ask) {
-        JsonNode body = Json.read(ask.body());
-        String node = Json.text(body, "Node");
-        String id = Json.text(body, "ServiceID");
-        if (node.isEmpty()) {
-            throw ConsulException.badRequest("Must provide node");
+    private static CompletableFuture<Answer> checksOfService(Ask ask) {
+        String service = ask.name("service name");
+        Filter filter = Filter.of(ask, FilterType.CHECK);
+        return Waits.answer(ask, ServiceReads.changesIgnoringCase(ask, service), (read, known) -> ServiceReads.one(
+                        ask, read, service)
+                .thenApply(found -> list(found, known, () -> checks(ask, Stream.of(), onWantedNodes(ask, found))
+                        .filter(filter))));
+    }
+
+    private static CompletableFuture<Answer> checksOfNode(Ask ask) {
+        String name = ask.name("node name");
+        Filter filter = Filter.of(ask, FilterType.CHECK);
+        return all(
+                ask,
+                (found, known) -> list(found, known, () -> checks(
+                                ask, Stream.ofNullable(nodes(ask, found).get(name)), on(name, found))
+                        .filter(filter)));
+    }
+
+    private static CompletableFuture<Answer> checksInState(Ask ask) {
+        String status = ask.name("check state");
+        if (!STATES.contains(status)) {
+            throw ConsulException.badRequest(
+                    "Invalid state: " + Json.shown(status) + " (expected: any, passing, warning or critical)");
         }
-        return ask.backend()
-                .requireSomeService(ask)
-                .thenCompose(permissions -> ServiceReads.some(ask, ask.read(), permissions, permissions::knows)
-                        .thenCompose(found -> CompletableFuture.allOf(targets(on(node, found), id, permissions).stream()
-                                .map(instance -> ask.call(DiscoveryGrpc.getDeregisterMethod(), removal(ask, instance)))
-                                .toArray(CompletableFuture<?>[]::new))))
-                .thenApply(done -> Answer.bool(true));
-    }
-
-    /** The instances to deregister. If teams use the same id on one node, the caller means its own. */
-    private static List<Instance> targets(ServiceReads.Found onNode, String id, Permissions permissions) {
-        List<Instance> named = onNode.instances().stream()
-                .map(InstanceState::getInstance)
-                .filter(instance -> id.isEmpty() || instance.getId().equals(id))
-                .toList();
-        List<Instance> own = named.stream()
-                .filter(instance -> permissions.allows(AccessAction.ACCESS_ACTION_WRITE, instance.getService()))
-                .toList();
-        return id.isEmpty() || own.isEmpty() ? named : own;
-    }
-
-    private static DeregisterRequest removal(Ask ask, Instance instance) {
-        return DeregisterRequest.newBuilder()
-                .setNamespace(ask.namespace())
-                .setRef(InstanceRef.newBuilder()
-                        .setService(instance.getService())
-                        .setNode(instance.getNode())
-                        .setId(instance.getId()))
-                .build();
+        Filter filter = Filter.of(ask, FilterType.CHECK);
+        return all(
+                ask,
+                (found, known) -> list(found, known, () -> checks(
+                                ask,
+                                nodes(ask, found).values().stream().filter(node -> node.fits(ask.params())),
+                                onWantedNodes(ask, found))
+                        .filter(check -> status.equals("any")
+                                || check.path("Status").asText().equals(status))
+                        .filter(filter)));
     }
 }

@@ -23,6 +23,7 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.Context;
 import io.grpc.MethodDescriptor;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -176,12 +177,13 @@ final class ConsulService implements WholeAnswers {
                     .set("x-consul-knownleader", "true")
                     .set("x-consul-lastcontact", "0");
         }
+        answer.headers().forEach(headers::set);
         return LargeBodies.send(context, headers.build(), answer.bytes());
     }
 
     private static HttpResponse error(ConsulException error, ServiceRequestContext context) {
-        Answer answer =
-                new Answer(error.status(), null, HttpData.ofUtf8(error.text()), MediaType.PLAIN_TEXT_UTF_8, 0, 0);
+        Answer answer = new Answer(
+                error.status(), null, HttpData.ofUtf8(error.text()), MediaType.PLAIN_TEXT_UTF_8, 0, 0, Map.of());
         return response(context, answer);
     }
 }

@@ -2,15 +2,16 @@ package dev.store.server.consul;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.re2j.Pattern;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.StreamSupport;
 
-/** What {@code ?filter=} demands of the objects of an answer, such as {@code Service.Meta.zone == "a" and "web" in Service.Tags}. */
+/** What {@code ?filter=} demands of the objects of a response, such as {@code Service.Meta.zone == "a" and "web" in Service.Tags}. */
 final class Filter implements Predicate<JsonNode> {
-    /** Fields whose own fields are the caller's, so that one may be missing. */
-    private static final Set<String> FREE =
-            Set.of("Meta", "NodeMeta", "ServiceMeta", "TaggedAddresses", "ServiceTaggedAddresses");
+    private static final Set<String> TRUE = Set.of("1", "t", "T", "true", "TRUE", "True");
+    private static final Set<String> FALSE = Set.of("0", "f", "F", "false", "FALSE", "False");
 
     private final Predicate<JsonNode> test;
 
@@ -18,10 +19,10 @@ final class Filter implements Predicate<JsonNode> {
         this.test = test;
     }
 
-    /** The filter of a request; one that lets all pass if there is none. */
-    static Filter of(Ask ask) {
+    /** The filter of a request for objects of a type; one that accepts everything if the request has none. */
+    static Filter of(Ask ask, FilterType type) {
         String text = ask.params().text("filter");
-        return text.isBlank() ? new Filter(object -> true) : new FilterParser(text).parse();
+        return text.isBlank() ? new Filter(object -> true) : new FilterParser(text, type).parse();
     }
 
     @Override
@@ -29,60 +30,127 @@ final class Filter implements Predicate<JsonNode> {
         return test.test(object);
     }
 
-    /** Which value of an object is meant. */
-    record Selector(List<String> path) {
-        JsonNode of(JsonNode object) {
-            JsonNode at = object;
-            String parent = "";
+    /**
+     * Names values of an object. A selector that goes through a list matches if any element does, also with a negated operator:
+     * {@code Checks.Status != passing} finds the services with a check that does not pass.
+     */
+    static final class Selector {
+        private final List<String> path;
+
+        /** The type at each depth, from the object to the selected value. */
+        private final List<FilterType> types = new ArrayList<>();
+
+        /** Fails if the type has no such value. */
+        Selector(List<String> path, FilterType root) {
+            this.path = List.copyOf(path);
+            FilterType type = root;
+            types.add(type);
             for (String name : path) {
-                JsonNode next = at.path(name);
-                if (next.isMissingNode() && at.isObject() && !FREE.contains(parent)) {
-                    throw ConsulException.badRequest("Failed to create boolean expression evaluator: Selector "
-                            + Json.shown(String.join(".", path)) + " is not valid");
+                type = type.select(name);
+                if (type == null) {
+                    throw invalid("Selector " + shown() + " is not valid");
                 }
-                at = next;
-                parent = name;
+                types.add(type);
             }
-            return at;
         }
 
-        Predicate<JsonNode> equalTo(String value) {
-            return object -> {
-                JsonNode found = of(object);
-                return found.isValueNode() && !found.isNull() && found.asText().equals(value);
-            };
+        private FilterType.Kind kind() {
+            return types.get(path.size()).kind();
         }
 
-        /** Whether a list, the names of an object or a text have a value in them. */
-        Predicate<JsonNode> contains(String value) {
-            return object -> {
-                JsonNode found = of(object);
-                if (found.isObject()) {
-                    return found.has(value);
-                }
-                if (found.isArray()) {
-                    for (JsonNode one : found) {
-                        if (one.asText().equals(value)) {
-                            return true;
+        Predicate<JsonNode> equalTo(String value, boolean negated) {
+            Predicate<JsonNode> equal =
+                    switch (kind()) {
+                        case STRING -> found -> found.asText("").equals(value);
+                        case INT -> {
+                            long number = number(value);
+                            yield found -> found.asLong() == number;
                         }
-                    }
-                    return false;
-                }
-                return found.asText("").contains(value);
+                        case BOOL -> {
+                            if (!TRUE.contains(value) && !FALSE.contains(value)) {
+                                throw wrongValue(value);
+                            }
+                            yield found -> found.asBoolean() == TRUE.contains(value);
+                        }
+                        case STRUCT, MAP, LIST -> throw wrongOperator("==");
+                    };
+            return match(equal, false, negated);
+        }
+
+        private long number(String value) {
+            try {
+                return Long.decode(value);
+            } catch (NumberFormatException e) {
+                throw wrongValue(value);
+            }
+        }
+
+        /** Whether a list has an element, a map has a key, or a string has a substring. */
+        Predicate<JsonNode> contains(String value, boolean negated) {
+            Predicate<JsonNode> has =
+                    switch (kind()) {
+                        case STRING -> found -> found.asText("").contains(value);
+                        case MAP -> found -> found.has(value);
+                        case LIST -> {
+                            if (!FilterType.STRING.equals(types.get(path.size()).element())) {
+                                throw wrongOperator("in");
+                            }
+                            yield found ->
+                                    any(found, element -> element.asText().equals(value));
+                        }
+                        case INT, BOOL, STRUCT -> throw wrongOperator("in");
+                    };
+            return match(has, false, negated);
+        }
+
+        Predicate<JsonNode> matches(Pattern pattern, boolean negated) {
+            if (kind() != FilterType.Kind.STRING) {
+                throw wrongOperator("matches");
+            }
+            return match(found -> pattern.matcher(found.asText("")).find(), false, negated);
+        }
+
+        Predicate<JsonNode> isEmpty(boolean negated) {
+            return switch (kind()) {
+                case STRING -> match(found -> found.asText("").isEmpty(), true, negated);
+                case MAP, LIST -> match(JsonNode::isEmpty, true, negated);
+                case INT, BOOL, STRUCT -> throw wrongOperator("is empty");
             };
         }
 
-        Predicate<JsonNode> matches(Pattern pattern) {
-            return object -> pattern.matcher(of(object).asText("")).find();
+        /** @param absent the result of the operator, before negation, if a map lacks the selected key */
+        private Predicate<JsonNode> match(Predicate<JsonNode> operator, boolean absent, boolean negated) {
+            Predicate<JsonNode> test = negated ? operator.negate() : operator;
+            for (int depth = path.size() - 1; depth >= 0; depth--) {
+                String name = path.get(depth);
+                Predicate<JsonNode> inner = test;
+                test = switch (types.get(depth).kind()) {
+                    case MAP -> value -> value.has(name) ? inner.test(value.path(name)) : absent != negated;
+                    case LIST -> value -> any(value, element -> inner.test(element.path(name)));
+                    default -> value -> inner.test(value.path(name));
+                };
+            }
+            return test;
         }
 
-        Predicate<JsonNode> isEmpty() {
-            return object -> {
-                JsonNode found = of(object);
-                return found.isContainerNode()
-                        ? found.isEmpty()
-                        : found.asText("").isEmpty();
-            };
+        private static boolean any(JsonNode list, Predicate<JsonNode> test) {
+            return StreamSupport.stream(list.spliterator(), false).anyMatch(test);
+        }
+
+        private String shown() {
+            return Json.shown(String.join(".", path));
+        }
+
+        private ConsulException wrongOperator(String operator) {
+            return invalid("Invalid match operator \"" + operator + "\" for selector " + shown());
+        }
+
+        private ConsulException wrongValue(String value) {
+            return invalid("Failed to coerce value " + Json.shown(value) + " for selector " + shown());
+        }
+
+        private static ConsulException invalid(String reason) {
+            return ConsulException.badRequest("Failed to create boolean expression evaluator: " + reason);
         }
     }
 }

@@ -21,7 +21,10 @@ final class FilterParser {
     private static final Pattern TOKEN =
             Pattern.compile("\\s*(?:(\"(?:[^\"\\\\]|\\\\.)*+\"|`[^`]*+`)|([A-Za-z0-9_./:-]++)|(==|!=|[()\\[\\]]))");
 
+    private static final Pattern ESCAPE = Pattern.compile("\\\\(u\\p{XDigit}{4}|x\\p{XDigit}{2}|.)");
+
     private final String text;
+    private final FilterType type;
     private final List<Token> tokens = new ArrayList<>();
     private int at;
     private int depth;
@@ -32,7 +35,9 @@ final class FilterParser {
         }
     }
 
-    FilterParser(String text) {
+    /** @param type the type of the objects that are filtered */
+    FilterParser(String text, FilterType type) {
+        this.type = type;
         this.text = text;
     }
 
@@ -63,7 +68,18 @@ final class FilterParser {
 
     private static String unquoted(String quoted) {
         String inner = quoted.substring(1, quoted.length() - 1);
-        return quoted.charAt(0) == '`' ? inner : inner.replaceAll("\\\\(.)", "$1");
+        return quoted.charAt(0) == '`'
+                ? inner
+                : ESCAPE.matcher(inner).replaceAll(found -> Matcher.quoteReplacement(unescaped(found.group(1))));
+    }
+
+    /** What follows a backslash in a Go string. */
+    private static String unescaped(String escape) {
+        if (escape.length() > 2) {
+            return Character.toString(Integer.parseInt(escape.substring(1), 16));
+        }
+        int control = "nrt".indexOf(escape);
+        return control < 0 ? escape : "\n\r\t".substring(control, control + 1);
     }
 
     private ConsulException wrong(String expected) {
@@ -129,14 +145,14 @@ final class FilterParser {
         Token first = next("a value or a selector");
         boolean not = take("not");
         if (take("in")) {
-            return said(not, selector(next("a selector")).contains(first.text));
+            return selector(next("a selector")).contains(first.text, not);
         }
         Selector selector = selector(first);
         if (take("contains")) {
-            return said(not, selector.contains(next("a value").text));
+            return selector.contains(next("a value").text, not);
         }
         if (take("matches")) {
-            return said(not, selector.matches(pattern(next("a pattern").text)));
+            return selector.matches(pattern(next("a pattern").text), not);
         }
         if (not) {
             throw wrong("in, contains or matches after not");
@@ -144,17 +160,13 @@ final class FilterParser {
         if (take("is")) {
             boolean filled = take("not");
             demand("empty");
-            return said(filled, selector.isEmpty());
+            return selector.isEmpty(filled);
         }
         boolean other = take("!=");
         if (!other) {
             demand("==");
         }
-        return said(other, selector.equalTo(next("a value").text));
-    }
-
-    private static Predicate<JsonNode> said(boolean not, Predicate<JsonNode> test) {
-        return not ? test.negate() : test;
+        return selector.equalTo(next("a value").text, other);
     }
 
     private Selector selector(Token token) {
@@ -171,7 +183,7 @@ final class FilterParser {
         if (path.contains("")) {
             throw wrong("names between the dots of a selector");
         }
-        return new Selector(path);
+        return new Selector(path, type);
     }
 
     private com.google.re2j.Pattern pattern(String regex) {

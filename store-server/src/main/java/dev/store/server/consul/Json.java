@@ -13,8 +13,11 @@ import com.fasterxml.jackson.databind.node.POJONode;
 import com.linecorp.armeria.common.HttpData;
 import dev.store.server.http.JsonFault;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.StreamSupport;
 
@@ -124,6 +127,62 @@ final class Json {
             throw wrong(name, value, "string");
         }
         return value.asText("");
+    }
+
+    /** A boolean; false if it is missing. */
+    static boolean flag(JsonNode object, String name) {
+        JsonNode value = field(object, name);
+        if (!value.isMissingNode() && !value.isBoolean()) {
+            throw wrong(name, value, "bool");
+        }
+        return value.asBoolean(false);
+    }
+
+    /** A duration as a Go string or in nanoseconds; zero if it is missing. */
+    static Duration duration(JsonNode object, String name) {
+        JsonNode given = field(object, name);
+        if (given.isMissingNode() || (given.isTextual() && given.asText().isEmpty())) {
+            return Duration.ZERO;
+        }
+        Duration duration = given.isTextual()
+                ? GoDuration.parse(given.asText())
+                : given.canConvertToLong() && given.asLong() >= 0 ? Duration.ofNanos(given.asLong()) : null;
+        if (duration == null) {
+            throw wrong(name, given, "a duration such as \"10s\"");
+        }
+        return duration;
+    }
+
+    /** Field names, separated by spaces, in the form that {@link #requireKnown} takes. */
+    static Set<String> names(String names) {
+        return Set.of(names.toLowerCase(Locale.ROOT).split(" "));
+    }
+
+    /**
+     * Fails if an object has a field that the route does not implement. A field with an empty value asks for nothing, so it passes:
+     * clients of newer Consul versions send many of those.
+     */
+    static void requireKnown(JsonNode object, Set<String> known) {
+        for (Map.Entry<String, JsonNode> field : object.properties()) {
+            if (!known.contains(field.getKey().replace("_", "").toLowerCase(Locale.ROOT))
+                    && !isZero(field.getValue())) {
+                throw ConsulException.badRequest("Request decode failed: json: unknown field " + shown(field.getKey())
+                        + "; Store does not support it here, so leave it out");
+            }
+        }
+    }
+
+    /** Whether a value is Go's zero value, or an object of nothing else. */
+    static boolean isZero(JsonNode value) {
+        if (value.isObject()) {
+            return value.properties().stream().allMatch(field -> isZero(field.getValue()));
+        }
+        return switch (value.getNodeType()) {
+            case STRING -> value.asText().isEmpty();
+            case NUMBER -> value.asDouble() == 0;
+            case BOOLEAN -> !value.asBoolean();
+            default -> value.isEmpty();
+        };
     }
 
     /** A whole number; 0 if it is not said. */

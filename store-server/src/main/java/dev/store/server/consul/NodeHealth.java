@@ -49,9 +49,13 @@ final class NodeHealth {
 
     private Map<String, Boolean> read(String node) {
         Map<String, Boolean> checks = new HashMap<>();
+        CatalogNode found = CatalogNode.find(services, namespace, node, visibleServices);
+        if (found != null) {
+            found.checks().forEach(check -> add(checks, check));
+        }
         for (KnownInstance known : services.onHost(namespace, node)) {
             if (visibleServices.test(known.state().getInstance().getService())) {
-                new Shown(known.state()).checks().forEach(check -> add(checks, check));
+                ShownChecks.of(known.state()).forEach(check -> add(checks, check));
             }
         }
         return checks;

@@ -8,6 +8,7 @@ import dev.store.raft.Caller;
 import dev.store.raft.access.Demand;
 import dev.store.raft.access.NameSpan;
 import dev.store.raft.access.Rights;
+import dev.store.server.records.Instances;
 import java.util.List;
 
 /**
@@ -53,6 +54,14 @@ record Permissions(Caller caller, Rights granted, Rights enforced) {
     boolean allows(AccessAction action, String service) {
         return enforced.allows(
                 new Demand(List.of(action), AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameSpan.of(service)));
+    }
+
+    boolean mayWriteNodes() {
+        return granted.allows(Demand.write(AccessKind.ACCESS_KIND_SERVICES, namespace(), NameSpan.of(Instances.NODES)));
+    }
+
+    boolean mayReadAllServices() {
+        return granted.allows(Demand.read(AccessKind.ACCESS_KIND_SERVICES, namespace(), NameSpan.ALL));
     }
 
     /** Whether the caller may know that a service exists. */

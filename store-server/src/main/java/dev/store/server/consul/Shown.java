@@ -1,243 +1,169 @@
 package dev.store.server.consul;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.store.api.v1.Check;
-import dev.store.api.v1.CheckState;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
+import dev.store.server.records.Instances;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
-/** An instance as Consul shows it: a node, a service on it, and checks. */
+/** An instance in the forms in which Consul shows a service. */
 final class Shown {
-    /** Entry of the metadata that says why an instance drains. */
-    static final String REASON = "consul-maintenance-reason";
-
-    private static final String HEARTBEAT = "heartbeat";
-
-    /** What an instance takes as JSON beside what is registered. */
+    /** About what an instance takes as JSON in addition to its encoded size. */
     static final int FRAME_BYTES = 1_200;
 
-    private static final String NO_REASON =
-            "Maintenance mode is enabled for this service, but no reason was provided. This is a default message.";
+    /** Before feature level 5, a port that only a check uses is a port of the instance, with this prefix in its name. */
+    static final String CHECK_PORT = "check-";
+
+    /** Consul's order: by node, then by id, without regard to letter case. */
+    static final Comparator<InstanceState> ORDER = Comparator.comparing(
+                    (InstanceState state) -> Instances.host(state.getInstance()), String.CASE_INSENSITIVE_ORDER)
+            .thenComparing(state -> state.getInstance().getId(), String.CASE_INSENSITIVE_ORDER);
 
     private final InstanceState state;
     private final Instance instance;
+    private final Map<String, String> fields;
 
     Shown(InstanceState state) {
         this.state = state;
         this.instance = state.getInstance();
+        this.fields = instance.getAdapterFieldsMap();
     }
 
-    /** A check with what it says. */
-    record Verdict(String id, String name, HealthStatus status, String notes, String output, String type) {}
-
-    String id() {
-        return instance.getId();
+    /** The tags as they were registered, unless another interface has changed them since. */
+    static List<String> tags(Instance instance) {
+        List<String> given = new ArrayList<>();
+        StoredFields.object(instance.getAdapterFieldsMap(), StoredFields.TAGS)
+                .path("Tags")
+                .forEach(tag -> given.add(tag.asText()));
+        return !given.isEmpty() && Registration.registryTags(given).equals(instance.getTagsList())
+                ? given
+                : instance.getTagsList();
     }
 
-    ObjectNode node() {
-        return Nodes.json(
-                instance.getNode(), instance.getAddress(), state.getCreateRevision(), state.getCreateRevision());
+    /** Whether the instance has all of these tags, in any letter case. */
+    boolean hasTags(List<String> wanted) {
+        return wanted.stream().allMatch(tag -> tags(instance).stream().anyMatch(tag::equalsIgnoreCase));
+    }
+
+    /** Whether all checks of the instance and of its node pass. */
+    boolean isPassing() {
+        return !instance.getDraining() && state.getStatus() == HealthStatus.HEALTH_STATUS_PASSING;
+    }
+
+    private String address() {
+        return fields.getOrDefault(Instances.CONSUL_ADDRESS, instance.getAddress());
     }
 
     private int port() {
-        return instance.getPortsCount() == 0 ? 0 : instance.getPorts(0).getNumber();
+        boolean none = instance.getPortsCount() == 0
+                || instance.getPorts(0).getName().startsWith(CHECK_PORT)
+                || fields.containsKey(StoredFields.PORT_FROM_URL);
+        return none ? 0 : instance.getPorts(0).getNumber();
     }
 
-    private Map<String, String> meta() {
-        Map<String, String> meta = Registration.shown(instance.getMetadataMap());
+    private ObjectNode meta() {
+        Map<String, String> meta = new TreeMap<>(instance.getMetadataMap());
+        meta.remove(StoredFields.REASON);
+        StoredFields.object(fields, StoredFields.META)
+                .properties()
+                .forEach(entry ->
+                        meta.putIfAbsent(entry.getKey(), entry.getValue().asText()));
         Map.of("version", instance.getVersion(), "zone", instance.getZone(), "region", instance.getRegion())
                 .forEach((name, value) -> {
                     if (!value.isEmpty()) {
                         meta.putIfAbsent(name, value);
                     }
                 });
-        return meta;
+        return Json.object(meta);
+    }
+
+    /** The catalog shows null for a service that was registered without {@code Meta}. */
+    private JsonNode metaOrNull() {
+        ObjectNode meta = meta();
+        boolean omitted = fields.containsKey(StoredFields.SOURCE) && !fields.containsKey(StoredFields.META);
+        return omitted && meta.isEmpty() ? NullNode.getInstance() : meta;
     }
 
     private ObjectNode weights() {
-        int weight = instance.getWeight() == 0 ? Registration.WEIGHT : instance.getWeight();
         return Json.object()
-                .put("Passing", Math.max(1, weight / Registration.WEIGHT))
-                .put("Warning", 1);
+                .put("Passing", Instances.consulWeight(instance, false))
+                .put("Warning", Instances.consulWeight(instance, true));
     }
 
-    private ObjectNode addresses() {
-        ObjectNode addresses = Json.object();
-        if (instance.getAddress().matches("[0-9.]+")) {
-            addresses
-                    .putObject("lan_ipv4")
-                    .put("Address", instance.getAddress())
-                    .put("Port", port());
-            addresses
-                    .putObject("wan_ipv4")
-                    .put("Address", instance.getAddress())
-                    .put("Port", port());
+    /** An agent adds the service's own IP address under the tags that are not given. */
+    private void addTaggedAddresses(ObjectNode json, String name) {
+        ObjectNode tagged = Json.object();
+        String family = Nodes.family(address());
+        if (!family.equals("name") && !StoredFields.source(instance).equals(StoredFields.CATALOG)) {
+            tagged.putObject("lan_" + family).put("Address", address()).put("Port", port());
+            tagged.putObject("wan_" + family).put("Address", address()).put("Port", port());
         }
-        return addresses;
+        StoredFields.object(fields, StoredFields.TAGGED_ADDRESSES).properties().forEach(entry -> tagged.putObject(
+                        entry.getKey())
+                .put("Address", entry.getValue().path("Address").asText())
+                .put("Port", entry.getValue().path("Port").asInt()));
+        if (!tagged.isEmpty()) {
+            json.set(name, tagged);
+        }
     }
 
-    /** As in {@code /v1/health/service} and of an agent. */
-    ObjectNode service() {
+    private static ObjectNode noProxy() {
+        ObjectNode proxy = Json.object();
+        proxy.putObject("MeshGateway");
+        proxy.putObject("Expose");
+        return proxy;
+    }
+
+    /** As the agent's routes show it. */
+    ObjectNode agentService() {
         ObjectNode json = Json.object().put("ID", instance.getId()).put("Service", instance.getService());
-        json.set("Tags", Json.array(instance.getTagsList()));
-        json.put("Address", instance.getAddress());
-        json.set("TaggedAddresses", addresses());
-        json.set("Meta", Json.object(meta()));
-        json.put("Port", port());
-        json.set("Weights", weights());
-        return json.put("EnableTagOverride", false)
-                .put("Datacenter", Nodes.DATACENTER)
-                .put("CreateIndex", state.getCreateRevision())
-                .put("ModifyIndex", state.getModRevision());
-    }
-
-    /** As in {@code /v1/catalog/service}. */
-    ObjectNode row() {
-        ObjectNode json = Json.object()
-                .put("ID", Nodes.id(instance.getNode()))
-                .put("Node", instance.getNode())
-                .put("Address", instance.getAddress())
+        json.set("Tags", Json.array(tags(instance)));
+        json.put("Address", address());
+        addTaggedAddresses(json, "TaggedAddresses");
+        json.set("Meta", meta());
+        json.put("Port", port()).set("Weights", weights());
+        return json.put("EnableTagOverride", fields.containsKey(StoredFields.TAG_OVERRIDE))
                 .put("Datacenter", Nodes.DATACENTER);
-        json.set("TaggedAddresses", Nodes.addresses(instance.getAddress()));
-        json.putObject("NodeMeta");
+    }
+
+    /** As in {@code health/service} and {@code catalog/node}. */
+    ObjectNode service() {
+        ObjectNode json = agentService().set("Meta", metaOrNull());
+        json.set("Proxy", noProxy());
+        json.putObject("Connect");
+        return json.put("CreateIndex", state.getCreateRevision()).put("ModifyIndex", state.getModRevision());
+    }
+
+    /** As in {@code catalog/service}. */
+    ObjectNode row() {
+        CatalogNode node = CatalogNode.of(state);
+        ObjectNode json = node.head().set("NodeMeta", node.meta());
         json.put("ServiceKind", "").put("ServiceID", instance.getId()).put("ServiceName", instance.getService());
-        json.set("ServiceTags", Json.array(instance.getTagsList()));
-        json.put("ServiceAddress", instance.getAddress());
-        json.set("ServiceTaggedAddresses", addresses());
+        json.set("ServiceTags", Json.array(tags(instance)));
+        json.put("ServiceAddress", address());
+        addTaggedAddresses(json, "ServiceTaggedAddresses");
         json.set("ServiceWeights", weights());
-        json.set("ServiceMeta", Json.object(meta()));
-        return json.put("ServicePort", port())
-                .put("ServiceEnableTagOverride", false)
-                .put("CreateIndex", state.getCreateRevision())
-                .put("ModifyIndex", state.getModRevision());
+        json.set("ServiceMeta", meta());
+        json.put("ServicePort", port())
+                .put("ServiceEnableTagOverride", fields.containsKey(StoredFields.TAG_OVERRIDE))
+                .set("ServiceProxy", noProxy());
+        json.putObject("ServiceConnect");
+        return json.put("CreateIndex", state.getCreateRevision()).put("ModifyIndex", state.getModRevision());
     }
 
-    /** As in {@code /v1/health/service}. */
+    /** As in {@code health/service}. */
     ObjectNode health() {
-        ObjectNode json = Json.object();
-        json.set("Node", node());
+        CatalogNode node = CatalogNode.of(state);
+        ObjectNode json = Json.object().set("Node", node.json());
         json.set("Service", service());
-        json.set("Checks", checks());
+        json.putArray("Checks").addAll(node.checks()).addAll(ShownChecks.of(state));
         return json;
-    }
-
-    ArrayNode checks() {
-        ArrayNode checks = Json.array();
-        checks.add(Json.object()
-                .put("Node", instance.getNode())
-                .put("CheckID", Nodes.CHECK)
-                .put("Name", "Serf Health Status")
-                .put("Status", "passing")
-                .put("Notes", "")
-                .put("Output", "Agent alive and reachable")
-                .put("ServiceID", "")
-                .put("ServiceName", "")
-                .set("ServiceTags", Json.array()));
-        verdicts().forEach(verdict -> checks.add(check(verdict)));
-        return checks;
-    }
-
-    ObjectNode check(Verdict verdict) {
-        ObjectNode json = Json.object()
-                .put("Node", instance.getNode())
-                .put("CheckID", verdict.id)
-                .put("Name", verdict.name)
-                .put("Status", word(verdict.status))
-                .put("Notes", verdict.notes)
-                .put("Output", verdict.output)
-                .put("ServiceID", instance.getId())
-                .put("ServiceName", instance.getService());
-        json.set("ServiceTags", Json.array(instance.getTagsList()));
-        return json.put("Type", verdict.type)
-                .put("CreateIndex", state.getCreateRevision())
-                .put("ModifyIndex", state.getModRevision());
-    }
-
-    static String word(HealthStatus status) {
-        return switch (status) {
-            case HEALTH_STATUS_PASSING -> "passing";
-            case HEALTH_STATUS_WARNING -> "warning";
-            default -> "critical";
-        };
-    }
-
-    /** The worst of all checks, maintenance included. */
-    HealthStatus status() {
-        return instance.getDraining() ? HealthStatus.HEALTH_STATUS_CRITICAL : state.getStatus();
-    }
-
-    /**
-     * Checks of the service. The sign of life is part of each check with a time to live; only an instance that has no such check
-     * shows it by itself.
-     */
-    List<Verdict> verdicts() {
-        String name = "Service '" + instance.getService() + "' check";
-        List<Verdict> verdicts = new ArrayList<>();
-        CheckState life = null;
-        boolean reported = false;
-        for (CheckState check : state.getChecksList()) {
-            if (check.getName().equals(HEARTBEAT)) {
-                life = check;
-            }
-        }
-        for (CheckState check : state.getChecksList()) {
-            Check definition = definition(check.getName());
-            if (definition == null) {
-                continue;
-            }
-            CheckState worse = definition.hasReported() && life != null && isWorse(life, check) ? life : null;
-            reported |= definition.hasReported();
-            verdicts.add(new Verdict(
-                    check.getName(),
-                    name,
-                    worse == null ? check.getStatus() : worse.getStatus(),
-                    "",
-                    worse == null ? check.getOutput() : "TTL expired",
-                    type(definition)));
-        }
-        if (life != null && !reported) {
-            verdicts.add(new Verdict(
-                    "service:" + instance.getId(),
-                    name,
-                    life.getStatus(),
-                    "",
-                    life.getStatus() == HealthStatus.HEALTH_STATUS_PASSING ? "" : "TTL expired",
-                    "ttl"));
-        }
-        if (instance.getDraining()) {
-            verdicts.add(new Verdict(
-                    "_service_maintenance:" + instance.getId(),
-                    "Service Maintenance Mode",
-                    HealthStatus.HEALTH_STATUS_CRITICAL,
-                    instance.getMetadataOrDefault(REASON, NO_REASON),
-                    "",
-                    "maintenance"));
-        }
-        return verdicts;
-    }
-
-    private static boolean isWorse(CheckState one, CheckState other) {
-        return one.getStatusValue() > other.getStatusValue();
-    }
-
-    private @org.jspecify.annotations.Nullable Check definition(String name) {
-        return instance.getChecksList().stream()
-                .filter(check -> check.getName().equals(name))
-                .findFirst()
-                .orElse(null);
-    }
-
-    private static String type(Check check) {
-        return switch (check.getKindCase()) {
-            case HTTP -> "http";
-            case TCP -> "tcp";
-            case GRPC -> "grpc";
-            default -> "ttl";
-        };
     }
 }

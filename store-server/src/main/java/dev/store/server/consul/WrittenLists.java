@@ -21,7 +21,7 @@ final class WrittenLists {
     private static final int FRAME_BYTES = 1 << 10;
 
     /** Parameters that choose among instances or change how they are written. */
-    private static final List<String> CHOOSING = List.of("tag", "filter", "node-meta", "pretty");
+    private static final List<String> CHOOSING = List.of("tag", "filter", "node-meta", "near", "pretty");
 
     /** The one that was not asked for for longest first. Guarded by this, as their size is. */
     private final Map<Asked, Written> lists = new LinkedHashMap<>(16, 0.75f, true);
@@ -38,20 +38,20 @@ final class WrittenLists {
     }
 
     /** Whether all who ask for a service are told the same. */
-    static boolean isPlain(Params params) {
-        return CHOOSING.stream().noneMatch(params::has);
+    static boolean isPlain(Ask ask, String service) {
+        return CHOOSING.stream().noneMatch(ask.params()::has) && ServiceReads.isSingle(ask, service);
     }
 
     /** Has the list written, or takes the one that was written for this state of the service. */
     Waits.Query around(Ask ask, Asked asked, Waits.Query query) {
         return (read, known) -> {
             Written written = get(asked);
-            if (written == null) {
+            if (written == null || !isPlain(ask, asked.service)) {
                 return query.answer(read, known);
             }
             // Asked in the name of the caller, who may have lost the right to see it.
             return ServiceReads.lastChange(ask, read, asked.service).thenCompose(now -> {
-                if (now.index() != written.change) {
+                if (now.index() != written.change || !isPlain(ask, asked.service)) {
                     return query.answer(read, known);
                 }
                 LargeBodies.need(ask.context(), written.json.length());

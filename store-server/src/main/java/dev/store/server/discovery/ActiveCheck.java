@@ -1,6 +1,7 @@
 package dev.store.server.discovery;
 
 import dev.store.api.v1.Check;
+import dev.store.api.v1.CheckTls;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.Port;
 
@@ -30,6 +31,15 @@ record ActiveCheck(CheckId id, Instance instance, Check check, long createRevisi
 
     long timeoutMs() {
         return check.getTimeoutMs() == 0 ? Math.min(DEFAULT_TIMEOUT_MS, intervalMs()) : check.getTimeoutMs();
+    }
+
+    /** The TLS options, also for a check that only a redirect leads to HTTPS. */
+    CheckTls tls() {
+        return tls(check);
+    }
+
+    static CheckTls tls(Check check) {
+        return check.hasTls() ? check.getTls() : check.getHttp().getRedirectTls();
     }
 
     int port() {

@@ -134,7 +134,7 @@ final class CheckRequests {
                     shown(ActiveCheck.portName(check)),
                     "the name of a port of the instance, or nothing for its first");
         }
-        String serverName = check.getTls().getServerName();
+        String serverName = ActiveCheck.tls(check).getServerName();
         if (!SERVER_NAME.matcher(serverName).matches()) {
             throw invalid(field + ".tls.server_name", shown(serverName), "a host name");
         }

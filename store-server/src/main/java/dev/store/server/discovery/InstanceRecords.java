@@ -204,8 +204,8 @@ final class InstanceRecords {
         if (host.getStatusValue() > own.getStatusValue()) {
             state.setStatus(host.getStatus()).setSinceMs(host.getSinceMs());
         }
-        if (host.getInstance().getDraining()) {
-            state.setInstance(own.getInstance().toBuilder().setDraining(true));
+        if (host.getInstance().getDraining() && !own.getInstance().getDraining()) {
+            state.setInstance(own.getInstance().toBuilder().setDraining(true)).setDrainedByNode(true);
         }
         return state.build();
     }

@@ -24,14 +24,14 @@ final class ProbeTls {
 
     /** The name that the certificate must have. */
     static String serverName(ActiveCheck check) {
-        String given = check.check().getTls().getServerName();
+        String given = check.tls().getServerName();
         return given.isEmpty() ? check.instance().getAddress() : given;
     }
 
     SslHandler handler(ActiveCheck check, Channel channel, int port) {
         SslHandler handler = context(check).newHandler(channel.alloc(), serverName(check), port);
         SSLParameters parameters = handler.engine().getSSLParameters();
-        parameters.setEndpointIdentificationAlgorithm(check.check().getTls().getSkipVerify() ? "" : "HTTPS");
+        parameters.setEndpointIdentificationAlgorithm(check.tls().getSkipVerify() ? "" : "HTTPS");
         handler.engine().setSSLParameters(parameters);
         handler.setHandshakeTimeoutMillis(check.timeoutMs());
         return handler;
@@ -39,7 +39,7 @@ final class ProbeTls {
 
     SslContext context(ActiveCheck check) {
         return contexts.computeIfAbsent(
-                new Kind(check.check().getTls().getSkipVerify(), check.check().hasGrpc()), ProbeTls::create);
+                new Kind(check.tls().getSkipVerify(), check.check().hasGrpc()), ProbeTls::create);
     }
 
     private static SslContext create(Kind kind) {

@@ -155,7 +155,7 @@ final class Probes {
             if (redirect == null || !target.request().getFollowRedirects()) {
                 return CompletableFuture.completedFuture(found);
             }
-            HttpTarget next = target.follow(redirect, check.check().getTls().getServerName());
+            HttpTarget next = target.follow(redirect, check.tls().getServerName());
             if (next != null && requests < REQUESTS_MAX) {
                 return http(check, host, next, requests + 1);
             }

@@ -32,8 +32,13 @@ final class ServiceWatch extends AnswerStream<ByteString> {
      *
      * @param service the one service; null for all
      * @param namesOnly no instances
+     * @param nodes whether a watch of all services includes the records of nodes
      */
-    record Wanted(String namespace, @Nullable String service, boolean namesOnly) {}
+    record Wanted(String namespace, @Nullable String service, boolean namesOnly, boolean nodes) {
+        Wanted(String namespace, @Nullable String service, boolean namesOnly) {
+            this(namespace, service, namesOnly, false);
+        }
+    }
 
     private final Wanted wanted;
     private final ServiceWatches.Sources sources;
@@ -70,7 +75,7 @@ final class ServiceWatch extends AnswerStream<ByteString> {
     }
 
     void changed(String service) {
-        if (wanted.service() == null && service.equals(Instances.NODES)) {
+        if (wanted.service() == null && !wanted.nodes() && service.equals(Instances.NODES)) {
             return;
         }
         changed.add(service);
@@ -174,6 +179,9 @@ final class ServiceWatch extends AnswerStream<ByteString> {
             Set<String> names =
                     new HashSet<>(sources.view().services(wanted.namespace()).keySet());
             names.addAll(sent.keySet());
+            if (wanted.nodes()) {
+                names.add(Instances.NODES);
+            }
             listed = names.iterator();
         }
     }

@@ -91,7 +91,10 @@ final class ServiceWatches implements KnownServices.Changes {
         }
         Place place = new Place(namespace, service);
         ServiceWatch watch = new ServiceWatch(
-                call, new ServiceWatch.Wanted(namespace, service, request.hasNames()), sources, executor);
+                call,
+                new ServiceWatch.Wanted(namespace, service, request.hasNames(), request.getNodes()),
+                sources,
+                executor);
         watch.listen();
         var unusedToo = watch.ended().thenRun(() -> {
             count.decrementAndGet();

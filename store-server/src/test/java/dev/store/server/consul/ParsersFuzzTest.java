@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Whatever callers of Consul's interface send is taken, or refused with a text that says why. */
 class ParsersFuzzTest {
+    private static final FilterType TYPE = FilterType.HEALTH.with(FilterType.STRING, "Status");
     private static final JsonNode OBJECT = Json.read(HttpData.ofUtf8(
             "{\"Service\":{\"Tags\":[\"a\",\"b\"],\"Port\":80,\"Meta\":{\"zone\":\"x\"}},\"Status\":\"passing\"}"));
 
@@ -25,7 +26,7 @@ class ParsersFuzzTest {
                         "\"/Service/Port\" == 80 or a not in Service.Tags and Status not matches (x+x+)+y"),
                 text -> {
                     try {
-                        new FilterParser(text).parse().test(OBJECT);
+                        new FilterParser(text, TYPE).parse().test(OBJECT);
                     } catch (ConsulException e) {
                         assertThat(e.status()).isEqualTo(400);
                         assertThat(e.text())
@@ -41,12 +42,15 @@ class ParsersFuzzTest {
                 List.of(
                         "{\"ID\":\"a\",\"Name\":\"web\",\"Tags\":[\"x\",null],\"Port\":80,\"Meta\":{\"a\":\"b\"},\"Weights\":{\"Passing\":2},"
                                 + "\"Checks\":[{\"HTTP\":\"http://localhost:81/a?b\",\"Interval\":\"10s\"},{\"TTL\":\"1m30s\"}]}",
+                        "{\"Name\":\"web\",\"Address\":\"http://a_b:80/\",\"TaggedAddresses\":{\"lan_ipv6\":{\"Address\":\"::1\"}},"
+                                + "\"Check\":{\"HTTP\":\"https://u:p%20@a_b/ä?b#c\",\"Header\":{\"a\":[\"b\"]}}}",
                         "{\"name\":\"web\",\"check\":{\"tcp\":\"[::1]:80\",\"deregister_critical_service_after\":\"2m\"}}",
                         "{\"Name\":\"web\",\"Check\":{\"GRPC\":\"127.0.0.1:80/x\",\"Timeout\":5000000000,\"Status\":\"passing\"}}"),
                 text -> {
                     try {
-                        Instance instance =
-                                Registration.of(Json.read(HttpData.ofUtf8(text)), "Name", "", "127.0.0.1", List.of());
+                        JsonNode service = Json.read(HttpData.ofUtf8(text));
+                        Instance instance = Registration.ofAgent(service, "127.0.0.1");
+                        CheckForm.ofService(service, instance);
                         assertThat(instance.getService()).isNotEmpty();
                     } catch (ConsulException e) {
                         assertThat(e.status()).isEqualTo(400);
@@ -82,10 +86,10 @@ class ParsersFuzzTest {
                 "Service.Meta[\"none\"] is empty",
                 "Service.Tags is not empty",
                 "Service.Port == 81 or not (Status == critical) and Status == passing")) {
-            assertThat(new FilterParser(fitting).parse().test(OBJECT))
+            assertThat(new FilterParser(fitting, TYPE).parse().test(OBJECT))
                     .as(fitting)
                     .isTrue();
-            assertThat(new FilterParser("not (" + fitting + ")").parse().test(OBJECT))
+            assertThat(new FilterParser("not (" + fitting + ")", TYPE).parse().test(OBJECT))
                     .as(fitting)
                     .isFalse();
         }
@@ -93,7 +97,7 @@ class ParsersFuzzTest {
 
     @Test
     void anExpressionThatWouldTakeAllMemoryIsRefused() {
-        assertThatThrownBy(() -> new FilterParser("Status matches `((a{1000}){1000}){10}`").parse())
+        assertThatThrownBy(() -> new FilterParser("Status matches `((a{1000}){1000}){10}`", TYPE).parse())
                 .hasMessageContaining("regular expression");
     }
 

@@ -99,9 +99,24 @@ final class HttpProbes {
         if (path.equals("/v1/txn")) {
             return "[]";
         }
-        return name.isEmpty() ? "{}" : """
-                {"Name":"own","ID":"NAME","ServiceID":"NAME","Node":"NAME","Address":"192.0.2.1","CheckID":"NAME",
-                "Service":{"Service":"own","ID":"NAME"},"Status":"critical","TTL":"600s"}""".replace("NAME", name);
+        // These routes refuse fields that they do not know.
+        String body =
+                switch (path) {
+                    case "/v1/agent/service/register" -> """
+                            {"Name":"own","ID":"NAME","Check":{"CheckID":"NAME","TTL":"600s"}}""";
+                    case "/v1/agent/check/register" -> """
+                            {"Name":"NAME","ServiceID":"NAME","TTL":"600s"}""";
+                    case "/v1/agent/check/update/" -> """
+                            {"Status":"critical"}""";
+                    case "/v1/catalog/register" -> """
+                            {"Node":"NAME","Address":"192.0.2.1","Service":{"Service":"own","ID":"NAME"},
+                            "Check":{"CheckID":"NAME","Status":"critical"}}""";
+                    case "/v1/catalog/deregister" -> """
+                            {"Node":"NAME","ServiceID":"NAME","CheckID":"NAME"}""";
+                    default -> """
+                            {"Name":"own","ID":"NAME","Node":"NAME","TTL":"600s"}""";
+                };
+        return name.isEmpty() ? "{}" : body.replace("NAME", name);
     }
 
     private void etcd(String prefix, Function<Descriptor, Set<Message>> requests) throws IOException {
