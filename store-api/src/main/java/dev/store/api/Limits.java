@@ -7,7 +7,7 @@ public final class Limits {
     /** Longest key, in bytes. */
     public static final int KEY_BYTES = 4 * 1024;
 
-    /** Longest value, in bytes. */
+    /** Longest value that this interface writes, in bytes. etcd clients can store values up to {@link #REQUEST_BYTES}. */
     public static final int VALUE_BYTES = 1024 * 1024;
 
     /** Largest request message, in bytes. */
@@ -266,8 +266,17 @@ public final class Limits {
     /** Most watches of traffic policies that one member serves. */
     public static final int TRAFFIC_WATCHES = 50_000;
 
-    /** Most bytes of keys and values in the answer to a range of etcd's protocol, which has no pages. */
+    /** Most bytes of keys and values in one page of an etcd range that has a limit and is in key order. */
     public static final int ETCD_RANGE_BYTES = 64 * 1024 * 1024;
+
+    /** Most bytes of keys and values in the response to any other etcd range, on a member with enough memory. */
+    public static final int ETCD_WHOLE_RANGE_BYTES = 1024 * 1024 * 1024;
+
+    /** Most bytes of previous entries and range results in the response to one etcd write. */
+    public static final int ETCD_RESULT_BYTES = 32 * 1024 * 1024;
+
+    /** Deepest nesting of etcd transactions; 1 is a transaction without nested ones. */
+    public static final int ETCD_TXN_DEPTH = 32;
 
     /** Longest name of a user, in characters. */
     public static final int USER_NAME_CHARACTERS = 255;

@@ -198,11 +198,12 @@ final class BatchApplier {
                 leaseCommands.grant(grant, scope.namespace(), owner(command));
                 granted.add(grant.getLeaseId());
             }
-            Mutation mutation = mutation(scope, command.getPrincipal());
+            TxnRules rules = TxnRules.of(command, stamp.featureLevel);
+            Mutation mutation = mutation(scope, command.getPrincipal(), budget, rules);
             switch (command.getKindCase()) {
                 case PUT -> result.setPut(mutation.put(command.getPut()));
                 case DELETE -> result.setDelete(mutation.delete(command.getDelete()));
-                case TXN -> result.setTxn(new TxnEvaluator(mutation).evaluate(command.getTxn()));
+                case TXN -> result.setTxn(new TxnEvaluator(mutation, rules).evaluate(command.getTxn()));
                 case COMPACT -> result.setEmpty(compact(command.getCompact()));
                 case GRANT_LEASE, REVOKE_LEASE, RENEW_LEASES, CHECKPOINT_LEASES, EXPIRE_LEASES ->
                     leaseCommands.apply(command, scope.namespace(), result);
@@ -254,17 +255,17 @@ final class BatchApplier {
 
     /** A mutation that takes effect at the next revision, if it is {@linkplain #commit committed}. */
     Mutation mutation(Scope scope, String principal) {
-        return mutation(scope, principal, budget);
+        return mutation(scope, principal, budget, TxnRules.STORE);
     }
 
     /** The same for a change that must not fail, as it belongs to one that was made already. */
     Mutation unboundedMutation(Scope scope, String principal) {
-        return mutation(scope, principal, new EntryBudget(FeatureLevel.FIRST));
+        return mutation(scope, principal, new EntryBudget(FeatureLevel.FIRST), TxnRules.STORE);
     }
 
-    private Mutation mutation(Scope scope, String principal, EntryBudget within) {
+    private Mutation mutation(Scope scope, String principal, EntryBudget within, TxnRules rules) {
         Mutation.Stamp next = new Mutation.Stamp(scope, revision + 1, wallTimeMs, principal);
-        return new Mutation(records, leases, next, previousValues, within);
+        return new Mutation(records, leases, next, previousValues, within, rules);
     }
 
     /** Fails if there are too many leases. */

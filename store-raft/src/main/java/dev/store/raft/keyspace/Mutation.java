@@ -1,12 +1,14 @@
 package dev.store.raft.keyspace;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.Compare;
 import dev.store.api.v1.Delete;
 import dev.store.api.v1.DeleteResult;
+import dev.store.api.v1.KeyValue;
 import dev.store.api.v1.LockGuard;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.PutResult;
@@ -23,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * nothing has happened.
  */
 final class Mutation implements TxnEvaluator.Effects {
+    private final RecordSource base;
+    private final TxnRules rules;
     private final StagedRecords records;
     private final LeaseTable leases;
     private final Stamp stamp;
@@ -45,7 +49,15 @@ final class Mutation implements TxnEvaluator.Effects {
      * @param values which values that are replaced or deleted may still be held
      * @param budget how much may be changed
      */
-    Mutation(RecordSource base, LeaseTable leases, Stamp stamp, PreviousValues values, EntryBudget budget) {
+    Mutation(
+            RecordSource base,
+            LeaseTable leases,
+            Stamp stamp,
+            PreviousValues values,
+            EntryBudget budget,
+            TxnRules rules) {
+        this.base = base;
+        this.rules = rules;
         this.records = new StagedRecords(base);
         this.leases = leases;
         this.stamp = stamp;
@@ -70,14 +82,16 @@ final class Mutation implements TxnEvaluator.Effects {
 
     @Override
     public boolean holds(Compare compare) {
-        return CompareEvaluator.holds(records, stamp.scope, compare);
+        return CompareEvaluator.holds(rules == TxnRules.ETCD ? base : records, stamp.scope, compare);
     }
 
     @Override
     public RangeResult range(Range range) {
         // Within a write, a range sees the writes before it; the revision is the one that they will have.
         long revision = changes.isEmpty() ? stamp.revision - 1 : stamp.revision;
-        return RangeEvaluator.evaluate(records, stamp.scope, range, revision, bounded);
+        return rules == TxnRules.ETCD
+                ? WholeRange.evaluate(records, stamp.scope, range, revision)
+                : RangeEvaluator.evaluate(records, stamp.scope, range, revision, bounded);
     }
 
     @Override
@@ -87,6 +101,9 @@ final class Mutation implements TxnEvaluator.Effects {
         ByteString key = Requests.key(stamp.scope, name);
         KeyRecord previous = records.get(key);
         if (previous == null && (put.getKeepValue() || put.getKeepLease())) {
+            if (rules == TxnRules.ETCD && put.getLeaseId() != 0) {
+                existingLease(put.getLeaseId());
+            }
             throw new StoreException(
                     ErrorCode.KEY_NOT_FOUND,
                     "key: " + Requests.printable(put.getKey()) + " does not exist (expected: a key whose "
@@ -157,19 +174,22 @@ final class Mutation implements TxnEvaluator.Effects {
     }
 
     /** Adds a deleted entry to the answer if it is wanted there; returns the bytes of all that were added. */
-    private static long answer(
-            Delete delete, DeleteResult.Builder result, long before, ByteString key, KeyRecord previous) {
+    private long answer(Delete delete, DeleteResult.Builder result, long before, ByteString key, KeyRecord previous) {
         if (!delete.getReturnPrevious()) {
             return before;
         }
-        long bytes = before + key.size() + previous.value().size();
-        if (bytes > Limits.RESULT_BYTES) {
+        KeyValue entry = previous.toKeyValue(ScopedKey.key(key), true);
+        long bytes = before
+                + (rules == TxnRules.ETCD
+                        ? CodedOutputStream.computeMessageSize(DeleteResult.PREVIOUS_FIELD_NUMBER, entry)
+                        : key.size() + previous.value().size());
+        if (bytes > rules.resultBytes) {
             throw new StoreException(
                     ErrorCode.RESULT_TOO_LARGE,
-                    "delete: more than " + Limits.RESULT_BYTES
+                    "delete: more than " + rules.resultBytes
                             + " bytes of previous entries (expected: at most that; nothing was deleted)");
         }
-        result.addPrevious(previous.toKeyValue(ScopedKey.key(key), true));
+        result.addPrevious(entry);
         return bytes;
     }
 
@@ -197,11 +217,16 @@ final class Mutation implements TxnEvaluator.Effects {
         }
     }
 
-    private void attach(long leaseId) {
+    private LeaseState existingLease(long leaseId) {
         LeaseState lease = leases.get(leaseId);
         if (lease == null || !lease.namespace().equals(stamp.scope.namespace())) {
             throw LeaseTable.notFound(leaseId);
         }
+        return lease;
+    }
+
+    private void attach(long leaseId) {
+        LeaseState lease = existingLease(leaseId);
         int count = attached.merge(leaseId, 1, Integer::sum);
         if (lease.attachedKeys() + count > Limits.LEASE_KEYS) {
             throw new StoreException(

@@ -52,7 +52,7 @@ final class RangeEvaluator {
     }
 
     private long count(KeyRange keys) {
-        if (!filters()) {
+        if (!filters(range)) {
             return records.count(keys);
         }
         long count = 0;
@@ -89,7 +89,7 @@ final class RangeEvaluator {
                 if (!range.getWithCount() || from != null) {
                     break;
                 }
-                if (!filters()) {
+                if (!filters(range)) {
                     beyond = records.count(after(last, keys, descending));
                     break;
                 }
@@ -172,7 +172,7 @@ final class RangeEvaluator {
     }
 
     private boolean matches(KeyspaceView.KeyCursor cursor) {
-        if (!filters()) {
+        if (!filters(range)) {
             return true;
         }
         KeyRecord found = cursor.keyRecord();
@@ -180,7 +180,7 @@ final class RangeEvaluator {
                 && within(found.createRevision(), range.getMinCreateRevision(), range.getMaxCreateRevision());
     }
 
-    private boolean filters() {
+    static boolean filters(Range range) {
         return range.getMinModRevision() != 0
                 || range.getMaxModRevision() != 0
                 || range.getMinCreateRevision() != 0

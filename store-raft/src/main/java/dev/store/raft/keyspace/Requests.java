@@ -140,24 +140,32 @@ public final class Requests {
 
     /** A put. */
     public static void put(Put put) {
+        put(put, TxnRules.STORE);
+    }
+
+    /** A put under the rules of a protocol. */
+    public static void put(Put put, TxnRules rules) {
         key(ScopedKey.DEFAULT_NAMESPACE, put.getKey());
         if (put.getAppendRevision()) {
             sequentialKey(put);
         }
         LockGuards.check(put.getRequiredLocksList());
-        if (put.getValue().size() > Limits.VALUE_BYTES) {
+        if (put.getValue().size() > rules.valueBytes) {
             throw new StoreException(
                     ErrorCode.TOO_LARGE,
-                    "value: " + put.getValue().size() + " bytes (expected: at most " + Limits.VALUE_BYTES + ")");
+                    "value: " + put.getValue().size() + " bytes (expected: at most " + rules.valueBytes + ")");
         }
-        nonNegative("lease_id", put.getLeaseId());
+        // In etcd, a negative id is a lease that is not found when the put is applied.
+        if (rules == TxnRules.STORE) {
+            nonNegative("lease_id", put.getLeaseId());
+        }
         if (put.getKeepValue() && !put.getValue().isEmpty()) {
             throw invalid("value: " + put.getValue().size() + " bytes (expected: empty together with keep_value)");
         }
         if (put.getKeepLease() && put.getLeaseId() != 0) {
             throw invalid("lease_id: " + put.getLeaseId() + " (expected: 0 together with keep_lease)");
         }
-        if (put.getKeepLease() && put.getKeepValue()) {
+        if (put.getKeepLease() && put.getKeepValue() && rules == TxnRules.STORE) {
             throw invalid("keep_value: true (expected: false together with keep_lease, the put would change nothing)");
         }
     }

@@ -63,7 +63,7 @@ final class StoredView implements KeyspaceView {
 
     @Override
     public TxnResult readOnlyTxn(String namespace, Txn txn) {
-        return new TxnEvaluator(new ReadOnly(Scope.user(namespace))).evaluate(txn);
+        return new TxnEvaluator(new ReadOnly(Scope.user(namespace)), TxnRules.STORE).evaluate(txn);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.store.raft.keyspace;
 
-import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.Compare;
@@ -20,9 +19,11 @@ import java.util.List;
 /** Evaluates a transaction: compares, then one branch in order. */
 final class TxnEvaluator {
     private final Effects effects;
+    private final int maxResultBytes;
     private int resultBytes;
 
-    TxnEvaluator(Effects effects) {
+    TxnEvaluator(Effects effects, TxnRules rules) {
+        this.maxResultBytes = rules.resultBytes;
         this.effects = effects;
     }
 
@@ -68,10 +69,10 @@ final class TxnEvaluator {
         TxnOpResult built = result.build();
         if (!op.hasTxn()) {
             resultBytes += built.getSerializedSize();
-            if (resultBytes > Limits.RESULT_BYTES) {
+            if (resultBytes > maxResultBytes) {
                 throw new StoreException(
                         ErrorCode.RESULT_TOO_LARGE,
-                        "txn: more than " + Limits.RESULT_BYTES
+                        "txn: more than " + maxResultBytes
                                 + " bytes of results (expected: at most that; narrow the ranges)");
             }
         }

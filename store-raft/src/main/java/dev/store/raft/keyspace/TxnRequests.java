@@ -12,7 +12,13 @@ import java.util.List;
 
 /** Checks transactions: sizes, nesting, and that no branch changes a key twice. */
 public final class TxnRequests {
-    private TxnRequests() {}
+    private final TxnRules rules;
+    private final boolean writes;
+
+    private TxnRequests(TxnRules rules, boolean writes) {
+        this.rules = rules;
+        this.writes = writes;
+    }
 
     /**
      * Checks a transaction as a whole, before any of it is applied.
@@ -20,13 +26,22 @@ public final class TxnRequests {
      * @return whether it has a put or delete on any path; if not, it is a read
      */
     public static boolean check(Txn txn) {
-        return check(txn, Limits.TXN_OPERATIONS);
+        return check(txn, TxnRules.STORE);
     }
 
     /** The same with another limit of operations, for an adapter that needs several operations for each of its client's. */
     public static boolean check(Txn txn, int maxOperations) {
+        return check(txn, TxnRules.STORE, maxOperations);
+    }
+
+    /** The same under the rules of a protocol. */
+    public static boolean check(Txn txn, TxnRules rules) {
+        return check(txn, rules, Limits.TXN_OPERATIONS);
+    }
+
+    private static boolean check(Txn txn, TxnRules rules, int maxOperations) {
         boolean writes = writes(txn);
-        checkLevel(txn, maxOperations, 1, writes);
+        new TxnRequests(rules, writes).checkLevel(txn, maxOperations, 1);
         checkBranches(txn);
         return writes;
     }
@@ -45,9 +60,9 @@ public final class TxnRequests {
         return false;
     }
 
-    private static void checkLevel(Txn txn, int budget, int depth, boolean writes) {
-        if (depth > Limits.TXN_DEPTH) {
-            throw Requests.invalid("txn: nested " + depth + " deep (expected: at most " + Limits.TXN_DEPTH + ")");
+    private void checkLevel(Txn txn, int budget, int depth) {
+        if (depth > rules.depth) {
+            throw Requests.invalid("txn: nested " + depth + " deep (expected: at most " + rules.depth + ")");
         }
         int size = Math.max(txn.getComparesCount(), Math.max(txn.getThenCount(), txn.getOtherwiseCount()));
         if (size > budget) {
@@ -56,27 +71,32 @@ public final class TxnRequests {
                     "txn: " + (Limits.TXN_OPERATIONS - budget + size) + " operations or compares (expected: at most "
                             + Limits.TXN_OPERATIONS + " along any path)");
         }
-        txn.getComparesList().forEach(TxnRequests::checkCompare);
+        txn.getComparesList().forEach(this::checkCompare);
         LockGuards.check(txn.getRequiredLocksList());
         for (List<TxnOp> branch : List.of(txn.getThenList(), txn.getOtherwiseList())) {
             for (TxnOp op : branch) {
-                checkOp(op, budget - size, depth, writes);
+                checkOp(op, budget - size, depth);
             }
         }
     }
 
-    private static void checkOp(TxnOp op, int budget, int depth, boolean writes) {
+    private void checkOp(TxnOp op, int budget, int depth) {
         switch (op.getOpCase()) {
-            case PUT -> Requests.put(op.getPut());
+            case PUT -> Requests.put(op.getPut(), rules);
             case DELETE -> Requests.delete(op.getDelete());
-            case RANGE -> checkRange(op.getRange(), writes);
-            case TXN -> checkLevel(op.getTxn(), budget, depth + 1, writes);
+            case RANGE -> checkRange(op.getRange());
+            case TXN -> checkLevel(op.getTxn(), budget, depth + 1);
             case OP_NOT_SET -> throw Requests.invalid("txn operation: not set (expected: put, delete, range or txn)");
         }
     }
 
-    private static void checkRange(Range range, boolean writes) {
-        Requests.range(range);
+    private void checkRange(Range range) {
+        if (rules == TxnRules.STORE) {
+            Requests.range(range);
+        } else {
+            // etcd accepts any limit and any revision filters.
+            Requests.range(ScopedKey.DEFAULT_NAMESPACE, range.getKeys());
+        }
         if (!range.getContinuation().isEmpty()) {
             throw Requests.invalid("continuation: set (expected: empty within a transaction)");
         }
@@ -88,7 +108,7 @@ public final class TxnRequests {
         }
     }
 
-    private static void checkCompare(Compare compare) {
+    private void checkCompare(Compare compare) {
         Requests.range(ScopedKey.DEFAULT_NAMESPACE, compare.getKeys());
         if (compare.getOperatorValue() < 0 || compare.getOperatorValue() > 5) {
             throw Requests.invalid("compare.operator: " + compare.getOperatorValue() + " (expected: 0 to 5)");
@@ -99,11 +119,11 @@ public final class TxnRequests {
             case MOD_REVISION -> Requests.nonNegative("compare.mod_revision", compare.getModRevision());
             case LEASE_ID -> Requests.nonNegative("compare.lease_id", compare.getLeaseId());
             case VALUE -> {
-                if (compare.getValue().size() > Limits.VALUE_BYTES) {
+                if (compare.getValue().size() > rules.valueBytes) {
                     throw new StoreException(
                             ErrorCode.TOO_LARGE,
                             "compare.value: " + compare.getValue().size() + " bytes (expected: at most "
-                                    + Limits.VALUE_BYTES + ")");
+                                    + rules.valueBytes + ")");
                 }
             }
             case EXISTS -> {

@@ -1,5 +1,6 @@
 package dev.store.server.member;
 
+import dev.store.api.Limits;
 import dev.store.raft.MemberCalls;
 import dev.store.raft.Members;
 import dev.store.server.edge.GrpcPort;
@@ -27,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reaches other members over gRPC, with one connection for each endpoint. */
 public final class GrpcMembers implements Members, AutoCloseable {
-    /** Answers hold up to 4 MiB of results, and the fields around them. */
-    private static final int MAX_ANSWER_BYTES = 8 * 1024 * 1024;
+    /** The largest result of a write, and the fields around it. */
+    private static final int MAX_ANSWER_BYTES = Limits.ETCD_RESULT_BYTES + 4 * 1024 * 1024;
 
     private static final long KEEPALIVE_SECONDS = GrpcPort.MEMBERS_PING.toSeconds();
 
