@@ -42,6 +42,6 @@ check("revoked", etcd.get(f"{name}/leased")[0], None)
 with etcd.lock(f"{name}", ttl=60) as lock:
     check("lock", lock.is_acquired(), True)
 check("members", sorted(member.name for member in etcd.members), ["n1", "n2", "n3"])
-check("status", etcd.status().version, "3.4.23")
+check("status", etcd.status().version, "3.7.5")
 check("deleted", etcd.delete_prefix(f"{name}/").deleted, 1)
 print("all as documented")

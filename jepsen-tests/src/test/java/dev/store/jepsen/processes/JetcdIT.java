@@ -178,6 +178,6 @@ class JetcdIT {
         assertThat(done(client.getMaintenanceClient()
                                 .statusMember("http://" + cluster.leader().clientEndpoint()))
                         .getVersion())
-                .isEqualTo("3.4.23");
+                .isEqualTo("3.7.5");
     }
 }

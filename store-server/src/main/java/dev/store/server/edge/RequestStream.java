@@ -74,6 +74,11 @@ public abstract class RequestStream<Q, A> extends AnswerStream<A> implements Str
                 ErrorCode.NOT_READY, "the member is stopping, or hears of no leader (expected: another member)"));
     }
 
+    /** Whether the stream ends once the client has closed its sending side and all responses are written. */
+    protected boolean endsAfterLastRequest() {
+        return true;
+    }
+
     /** The next request that has come; null if there is none. */
     protected final @Nullable Q nextRequest() {
         return requests.poll();
@@ -86,7 +91,7 @@ public abstract class RequestStream<Q, A> extends AnswerStream<A> implements Str
         }
         if (stopping) {
             endWith(stopped());
-        } else if (halfClosed && requests.isEmpty()) {
+        } else if (halfClosed && requests.isEmpty() && endsAfterLastRequest()) {
             complete();
         }
     }

@@ -42,6 +42,14 @@ final class EtcdErrors {
         return error(INVALID, "etcdserver: too many operations in txn request");
     }
 
+    static StatusRuntimeException invalidSortOption() {
+        return error(INVALID, "etcdserver: invalid sort option");
+    }
+
+    static StatusRuntimeException unimplemented(String text) {
+        return error(Status.UNIMPLEMENTED, text);
+    }
+
     static StatusRuntimeException compacted() {
         return error(Status.OUT_OF_RANGE, "etcdserver: mvcc: required revision has been compacted");
     }

@@ -2,6 +2,7 @@ package dev.store.server.etcd;
 
 import dev.store.api.error.StoreException;
 import dev.store.raft.Replica;
+import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.server.accounts.LoginRenewal;
 import dev.store.server.edge.LeaseGuard;
 import dev.store.server.etcd.json.EtcdJson;
@@ -10,6 +11,7 @@ import dev.store.server.face.Core;
 import dev.store.server.face.Face;
 import dev.store.server.face.Ports;
 import dev.store.server.metrics.Figures;
+import dev.store.server.records.NewestLevel;
 import dev.store.server.settings.LimitsSettings;
 import dev.store.server.watch.WatchLimits;
 import io.grpc.BindableService;
@@ -20,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 /** etcd's protocol. */
 public final class EtcdFace implements Face {
     /** The version of the protocol that is spoken: clients decide by it what they may ask for. */
-    public static final String VERSION = "3.4.23";
+    public static final String VERSION = "3.7.5";
 
     /** The version that all members of a cluster of etcd of that version agree on. */
-    public static final String CLUSTER_VERSION = "3.4.0";
+    public static final String CLUSTER_VERSION = "3.7.0";
 
     private volatile @Nullable Open open;
 
@@ -52,7 +54,10 @@ public final class EtcdFace implements Face {
         open = new Open(watch, line, elections, maintenance);
         ServerInterceptor translator = new EtcdInterceptor(() -> replica.info().leader() != null);
         List<BindableService> services = List.of(
-                new EtcdKv(parts),
+                new EtcdKv(
+                        parts,
+                        new UpgradeGate(
+                                new NewestLevel(replica, core.records(), FeatureLevel.ADAPTER_PARITY)::isReached)),
                 watch,
                 leases,
                 maintenance,
@@ -68,7 +73,8 @@ public final class EtcdFace implements Face {
                 parts, core.threads().timer(), core.settings().tls().mode());
         ports.grpc().add(cluster.bindService(), MemberUrls.interceptor(), translator);
         ports.http()
-                .add(new EtcdJson("{\"etcdserver\":\"" + VERSION + "\",\"etcdcluster\":\"" + CLUSTER_VERSION + "\"}"));
+                .add(new EtcdJson("{\"etcdserver\":\"" + VERSION + "\",\"etcdcluster\":\"" + CLUSTER_VERSION
+                        + "\",\"storage\":\"" + CLUSTER_VERSION + "\"}"));
     }
 
     /** In etcd's own names, for its dashboards and alerts. */

@@ -10,6 +10,7 @@ import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.Requests;
 import dev.store.raft.keyspace.TxnRequests;
+import dev.store.raft.keyspace.TxnRules;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.Compact;
@@ -26,12 +27,15 @@ import dev.store.server.etcd.v3.KVGrpc;
 import dev.store.server.etcd.v3.PutRequest;
 import dev.store.server.etcd.v3.PutResponse;
 import dev.store.server.etcd.v3.RangeRequest;
+import dev.store.server.etcd.v3.RangeStreamResponse;
 import dev.store.server.etcd.v3.TxnRequest;
 import dev.store.server.etcd.v3.TxnResponse;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCallStreamObserver;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 
 /** etcd's key-value service. */
 final class EtcdKv implements BindableService {
@@ -40,13 +44,17 @@ final class EtcdKv implements BindableService {
             .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
             .build();
 
+    private final EtcdParts parts;
+    private final UpgradeGate upgrade;
     private final Replica replica;
     private final Reads reads;
     private final BulkReads bulk;
     private final EtcdHeaders headers;
     private final Origin origin;
 
-    EtcdKv(EtcdParts parts) {
+    EtcdKv(EtcdParts parts, UpgradeGate upgrade) {
+        this.parts = parts;
+        this.upgrade = upgrade;
         this.replica = parts.replica();
         this.reads = parts.reads();
         this.bulk = new BulkReads(reads);
@@ -59,9 +67,33 @@ final class EtcdKv implements BindableService {
         TxnForm.check(request);
         return origin.before(() -> RangeReads.isPlainGet(request)
                 ? get(caller, request)
-                : bulk.read(
-                        options(request.getSerializable()),
-                        view -> RangeReads.evaluate(view, request, headers.at(view.revision()))));
+                : read(
+                        caller,
+                        request.getSerializable(),
+                        (view, budget) -> RangeReads.encoded(view, request, headers.at(view.revision()), budget)));
+    }
+
+    private <T> CompletableFuture<T> read(
+            Caller caller, boolean serializable, BiFunction<KeyspaceView, RangeBudget, T> read) {
+        return bulk.read(options(serializable), view -> {
+            try (RangeBudget budget = RangeBudget.of(caller)) {
+                return read.apply(view, budget);
+            }
+        });
+    }
+
+    private void rangeStream(Caller caller, RangeRequest request, ServerCallStreamObserver<RangeStreamResponse> call) {
+        EtcdRangeStream.check(request);
+        EtcdRangeStream stream = new EtcdRangeStream(parts, request, call);
+        stream.listen();
+        var unused = origin.before(() -> reads.fresh(options(request.getSerializable())))
+                .whenComplete((revision, failure) -> {
+                    if (failure == null) {
+                        stream.start();
+                    } else {
+                        stream.fail(failure);
+                    }
+                });
     }
 
     private CompletableFuture<ByteString> get(Caller caller, RangeRequest request) {
@@ -84,6 +116,7 @@ final class EtcdKv implements BindableService {
                 .answer(KVGrpc.getTxnMethod(), EtcdRules.TXN, this::txn)
                 .answer(KVGrpc.getCompactMethod(), EtcdRules.manage(), this::compact)
                 .answerEncoded(KVGrpc.getRangeMethod(), EtcdRules.RANGE, this::range)
+                .serve(KVGrpc.getRangeStreamMethod(), EtcdRules.RANGE, this::rangeStream)
                 .bound();
     }
 
@@ -99,18 +132,14 @@ final class EtcdKv implements BindableService {
 
     private CompletableFuture<TxnResponse> txn(Caller caller, TxnRequest request) {
         Txn txn = TxnForm.txn(request);
-        if (TxnRequests.check(txn)) {
+        if (TxnRequests.check(txn, TxnRules.ETCD)) {
             return propose(caller.command().setTxn(txn))
                     .thenApply(result -> TxnAnswers.txn(
                             request, result.getTxn(), result.getRevision(), headers.at(result.getRevision())));
         }
-        return origin.before(() ->
-                bulk.read(options(TxnForm.isSerializable(request)), view -> readOnlyTxn(caller, view, request, txn)));
-    }
-
-    private TxnResponse readOnlyTxn(Caller caller, KeyspaceView view, TxnRequest request, Txn txn) {
-        return TxnAnswers.txn(
-                request, view.readOnlyTxn(caller.namespace(), txn), view.revision(), headers.at(view.revision()));
+        return origin.before(
+                () -> read(caller, TxnForm.isSerializable(request), (view, budget) -> new ReadOnlyTxn(view, budget)
+                        .evaluate(request, headers.at(view.revision()))));
     }
 
     private CompletableFuture<CompactionResponse> compact(Caller caller, CompactionRequest request) {
@@ -133,9 +162,10 @@ final class EtcdKv implements BindableService {
     }
 
     private CompletableFuture<CommandResult> propose(Command.Builder command) {
-        Command built = command.build();
+        Command built = command.setEtcdRules(true).build();
         Duration left = CallTime.left();
-        return origin.before(() -> replica.propose(built, left)).thenApply(Replies::successful);
+        return origin.before(() -> upgrade.admit(built).thenCompose(admitted -> replica.propose(built, left)))
+                .thenApply(Replies::successful);
     }
 
     private static ReadOptions options(boolean serializable) {

@@ -31,6 +31,7 @@ import dev.store.server.etcd.v3.LeaseTimeToLiveResponse;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** etcd's lease service. Times are whole seconds here. */
@@ -185,7 +186,10 @@ final class EtcdLeases implements BindableService {
     }
 
     private CompletableFuture<CommandResult> propose(Command.Builder command) {
-        return parts.replica().propose(command.build(), CallTime.left()).thenApply(Replies::successful);
+        Duration left = CallTime.left();
+        return parts.origin()
+                .before(() -> parts.replica().propose(command.build(), left))
+                .thenApply(Replies::successful);
     }
 
     /** Rounded up: a lease of half a second is none of 0, which would mean that there is no such lease. */

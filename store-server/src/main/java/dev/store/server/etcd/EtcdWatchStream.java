@@ -4,6 +4,8 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
+import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.watch.EncodedList;
 import dev.store.raft.watch.WatchHub;
 import dev.store.raft.watch.WatchOutput;
 import dev.store.raft.watch.WatchSpec;
@@ -14,12 +16,12 @@ import dev.store.server.watch.OpenWatch;
 import dev.store.server.watch.WatchFrame;
 import dev.store.server.watch.WatchLimits;
 import dev.store.server.watch.WatchPump;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
-import java.util.ArrayDeque;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -29,17 +31,12 @@ import java.util.function.Consumer;
  * what it says, and when, is etcd's.
  */
 final class EtcdWatchStream extends WatchPump<WatchRequest> {
-    /** Progress requests that wait for watches to catch up; each later one asks for more, so older ones are done by it. */
-    private static final int PROGRESS_REQUESTS = 64;
-    /** Stands for no watch, or for all of them. */
-    private static final long NO_WATCH = -1;
-
     private final Caller caller;
     private final Parts parts;
 
     // Only touched by the pump.
     private final Map<Long, Watching> watches = new LinkedHashMap<>();
-    private final ArrayDeque<StreamProgress> progress = new ArrayDeque<>();
+    private final StreamProgress progress = new StreamProgress();
     private final EventHeads heads;
     private long nextId;
 
@@ -50,11 +47,16 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
     private static final class Watching {
         final OpenWatch open;
         final WatchSpec spec;
+
+        /** Events at or below this revision have lost their previous value to compaction; 0 if the watch has no such events. */
+        final long compactRevision;
+
         boolean created;
 
-        Watching(OpenWatch open, WatchSpec spec) {
+        Watching(OpenWatch open, WatchSpec spec, long compactRevision) {
             this.open = open;
             this.spec = spec;
+            this.compactRevision = compactRevision;
         }
     }
 
@@ -116,21 +118,34 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
             // The client goes on from the revision after this one if it asked for no other.
             long revision = watching.spec.startRevision() == 0 ? created.startRevision() - 1 : created.revision();
             call().onNext(frame(response(id, revision).setCreated(true)));
+            progress.sent(id, Math.min(revision, created.startRevision() - 1));
         } else if (output instanceof WatchOutput.Events events) {
-            call().onNext(WatchFrame.of(
-                    heads.of(id, events.revision(), events.fragment()),
-                    events.events().asField(WatchResponse.EVENTS_FIELD_NUMBER)));
+            emit(watching, events);
         } else if (output instanceof WatchOutput.Progress reached) {
-            boolean asked = false;
-            for (StreamProgress each : progress) {
-                asked |= each.reached(id, reached.revision());
-            }
-            if (!asked && !watching.spec.progressInterval().isZero()) {
+            boolean asked = progress.reached(id, reached.revision());
+            if (!asked
+                    && !watching.spec.progressInterval().isZero()
+                    && reached.revision() >= watching.spec.startRevision()) {
                 call().onNext(frame(response(id, reached.revision())));
+                progress.sent(id, reached.revision());
             }
-            answerProgress(call()::onNext);
         }
-        // That a watch lags is nothing that etcd tells.
+        // etcd has no response for a watch that lags.
+        answerProgress(call()::onNext);
+    }
+
+    /** etcd's Go client drops any other response that arrives between two fragments of a revision. */
+    private void emit(Watching watching, WatchOutput.Events events) {
+        long id = watching.open.id();
+        EncodedList list = watching.compactRevision == 0
+                ? events.events()
+                : EventForm.withoutCompactedPrevious(events.events(), watching.compactRevision);
+        call().onNext(WatchFrame.of(
+                heads.of(id, events.revision(), events.fragment()), list.asField(WatchResponse.EVENTS_FIELD_NUMBER)));
+        reserveFor(events.fragment() ? watching.open : null);
+        if (!events.fragment()) {
+            progress.sent(id, events.revision());
+        }
     }
 
     /** The hub has ended a watch. One that can go on elsewhere ends the stream: clients then resume all of it. */
@@ -145,13 +160,11 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
         if (!watching.created) {
             call().onNext(frame(response(id, revision).setCreated(true)));
         }
-        String reason = end.code() == ErrorCode.COMPACTED
-                ? String.valueOf(EtcdErrors.compacted().getStatus().getDescription())
-                : end.message();
-        call().onNext(frame(response(id, revision)
-                .setCanceled(true)
-                .setCompactRevision(end.compactRevision())
-                .setCancelReason(reason)));
+        // For a compacted revision, etcd sets neither the header's revision nor a reason.
+        call().onNext(frame(
+                end.code() == ErrorCode.COMPACTED
+                        ? response(id, 0).setCanceled(true).setCompactRevision(end.compactRevision())
+                        : response(id, revision).setCanceled(true).setCancelReason(end.message())));
         answerProgress(call()::onNext);
     }
 
@@ -159,7 +172,13 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
     protected void closeWatches() {
         watches.values().forEach(watching -> watching.open.close());
         watches.clear();
-        progress.clear();
+        progress.dropRequests();
+    }
+
+    /** As in etcd, watches go on after the client has sent its last request. */
+    @Override
+    protected boolean endsAfterLastRequest() {
+        return watches.isEmpty();
     }
 
     @Override
@@ -176,29 +195,61 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
     private void create(WatchCreateRequest create) {
         long id = create.getWatchId();
         try {
+            WatchSpec spec = WatchForm.of(create);
+            parts.limits.check(watches.size(), parts.hub.size());
+            parts.limits.demand(caller, KeySelection.of(create.getKey(), create.getRangeEnd()));
             if (id != 0 && watches.containsKey(id)) {
                 throw EtcdErrors.plain("mvcc: duplicate watch ID provided on the WatchStream");
             }
-            parts.limits.check(watches.size(), parts.hub.size());
-            parts.limits.demand(caller, KeySelection.of(create.getKey(), create.getRangeEnd()));
-            WatchSpec spec = WatchForm.of(create);
+            long compactRevision = compactedPrevious(spec);
             Runnable whenClosed = parts.limits.perNamespace().apply(caller.namespace());
             OpenWatch open = new OpenWatch(id == 0 ? chooseId() : id, caller.namespace(), this::enqueue);
-            watches.put(open.id(), new Watching(open, spec));
+            watches.put(open.id(), new Watching(open, spec, compactRevision));
             open.open(parts.hub, spec, whenClosed);
+            if (progress.opened(open.id())) {
+                joinProgressRequests(open, spec);
+            }
         } catch (StatusRuntimeException e) {
             refuse(String.valueOf(e.getStatus().getDescription()));
         } catch (StoreException e) {
-            refuse(
-                    e.code() == ErrorCode.PERMISSION_DENIED || e.code() == ErrorCode.QUOTA_EXCEEDED
-                            ? String.valueOf(EtcdErrors.of(e).getStatus().getDescription())
-                            : String.valueOf(e.getMessage()));
+            refuse(reason(e));
+        }
+    }
+
+    private static String reason(StoreException refusal) {
+        Status status = EtcdErrors.of(refusal).getStatus();
+        return switch (refusal.code()) {
+            // etcd sends the text of its Go status error here, and its client compares that text.
+            case PERMISSION_DENIED ->
+                "rpc error: code = "
+                        + (status.getCode() == Status.Code.PERMISSION_DENIED ? "PermissionDenied" : "InvalidArgument")
+                        + " desc = " + status.getDescription();
+            case QUOTA_EXCEEDED -> String.valueOf(status.getDescription());
+            default -> String.valueOf(refusal.getMessage());
+        };
+    }
+
+    /** The compaction revision, if the watch asks for previous values and starts exactly there; else 0. */
+    private long compactedPrevious(WatchSpec spec) {
+        if (!spec.previous() || spec.startRevision() == 0) {
+            return 0;
+        }
+        try (KeyspaceView view = parts.replica.view()) {
+            return spec.startRevision() == view.compactRevision() ? view.compactRevision() : 0;
+        }
+    }
+
+    private void joinProgressRequests(OpenWatch open, WatchSpec spec) {
+        if (spec.startRevision() > parts.replica.info().revision()) {
+            progress.dropRequests();
+        } else {
+            open.requestProgress();
         }
     }
 
     /** A watch that cannot be is said to be created and canceled at once. */
     private void refuse(String reason) {
-        answer(frame(response(NO_WATCH, parts.replica.info().revision())
+        answer(frame(response(StreamProgress.NO_WATCH, parts.replica.info().revision())
                 .setCreated(true)
                 .setCanceled(true)
                 .setCancelReason(reason)));
@@ -218,36 +269,32 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
             return false;
         }
         watching.open.close();
-        progress.forEach(each -> each.ended(id));
+        progress.closed(id);
+        if (watching.open == reserved()) {
+            reserveFor(null);
+        }
         return true;
     }
 
+    /**
+     * As in etcd, the request is ignored while a watch starts in the future. The client would resume that watch after the revision
+     * of the response, and get events from before its start.
+     */
     private void askProgress() {
         long current = parts.replica.info().revision();
-        StreamProgress asked = new StreamProgress(current);
-        for (Watching watching : watches.values()) {
-            if (watching.spec.startRevision() > current) {
-                asked.startsAt(watching.spec.startRevision());
-            } else {
-                asked.awaits(watching.open.id());
-                watching.open.requestProgress();
-            }
+        if (watches.values().stream().anyMatch(watching -> watching.spec.startRevision() > current)) {
+            return;
         }
-        if (progress.size() == PROGRESS_REQUESTS) {
-            progress.removeFirst();
+        for (long id : progress.request(current)) {
+            Objects.requireNonNull(watches.get(id)).open.requestProgress();
         }
-        progress.add(asked);
         answerProgress(this::answer);
     }
 
-    /** @param out takes what can be answered: at once while writing, after what was asked before while taking requests */
+    /** @param out writes at once while the pump writes, and queues the response while it takes requests */
     private void answerProgress(Consumer<WatchFrame> out) {
-        for (Iterator<StreamProgress> each = progress.iterator(); each.hasNext(); ) {
-            var complete = each.next().complete();
-            if (complete.isPresent()) {
-                each.remove();
-                out.accept(frame(response(NO_WATCH, complete.getAsLong())));
-            }
+        if (reserved() == null) {
+            progress.answer((watchId, revision) -> out.accept(frame(response(watchId, revision))));
         }
     }
 

@@ -5,9 +5,12 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.store.raft.keyspace.KeyEvent;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.ScopedKey;
+import dev.store.raft.watch.EncodedList;
 import dev.store.raft.watch.EventEncoding;
 import dev.store.server.etcd.v3.Event;
 import dev.store.server.etcd.v3.KeyValue;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Events in etcd's form. */
 final class EventForm {
@@ -30,6 +33,27 @@ final class EventForm {
             encoded.setPrevKv(Entries.of(key, before, true));
         }
         return encoded.build().toByteString();
+    }
+
+    /**
+     * Removes {@code prev_kv} from the events up to the compaction revision. Storage may still have those values, but etcd does
+     * not, and Kubernetes recognizes a compacted history by their absence.
+     */
+    static EncodedList withoutCompactedPrevious(EncodedList events, long compactRevision) {
+        List<ByteString> stripped = new ArrayList<>(events.elements());
+        for (int i = 0; i < stripped.size(); i++) {
+            Event event;
+            try {
+                event = Event.parseFrom(stripped.get(i));
+            } catch (InvalidProtocolBufferException e) {
+                throw new IllegalStateException("the watch hub returned an invalid event", e);
+            }
+            if (event.getKv().getModRevision() > compactRevision) {
+                return i == 0 ? events : EncodedList.of(stripped);
+            }
+            stripped.set(i, event.toBuilder().clearPrevKv().build().toByteString());
+        }
+        return EncodedList.of(stripped);
     }
 
     /** An event that the hub has encoded in Store's own form. */

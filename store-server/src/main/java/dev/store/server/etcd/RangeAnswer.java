@@ -9,6 +9,8 @@ import dev.store.server.etcd.v3.RangeResponse;
 import dev.store.server.etcd.v3.ResponseHeader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * A {@link RangeResponse} that is encoded while it is read: a list of a thousand keys costs one copy of its bytes, and no
@@ -17,8 +19,13 @@ import java.io.UncheckedIOException;
 final class RangeAnswer {
     private static final int FIRST_BYTES = 512;
 
+    /** A large response is a rope of segments, because a buffer that grows would need much more memory than its content. */
+    private static final int SEGMENT_BYTES = 256 << 10;
+
+    private final List<ByteString> segments = new ArrayList<>(1);
     private final ByteString.Output bytes = ByteString.newOutput(FIRST_BYTES);
     private final CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+    private int segmentStart;
 
     /** Adds an entry. */
     void add(ByteString key, KeyRecord found, boolean withValue) {
@@ -40,9 +47,33 @@ final class RangeAnswer {
                 out.writeBytes(KeyValue.VALUE_FIELD_NUMBER, found.value());
             }
             writeNumber(KeyValue.LEASE_FIELD_NUMBER, found.leaseId());
+            endFullSegment();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot happen in memory", e);
         }
+    }
+
+    /** Adds an entry that is a message already. */
+    void add(KeyValue entry) {
+        try {
+            out.writeMessage(RangeResponse.KVS_FIELD_NUMBER, entry);
+            endFullSegment();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot happen in memory", e);
+        }
+    }
+
+    private void endFullSegment() throws IOException {
+        if (out.getTotalBytesWritten() - segmentStart >= SEGMENT_BYTES) {
+            endSegment();
+        }
+    }
+
+    private void endSegment() throws IOException {
+        out.flush();
+        segments.add(bytes.toByteString());
+        bytes.reset();
+        segmentStart = out.getTotalBytesWritten();
     }
 
     /**
@@ -58,8 +89,8 @@ final class RangeAnswer {
                 out.writeBool(RangeResponse.MORE_FIELD_NUMBER, true);
             }
             writeNumber(RangeResponse.COUNT_FIELD_NUMBER, count);
-            out.flush();
-            return bytes.toByteString();
+            endSegment();
+            return ByteString.copyFrom(segments);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot happen in memory", e);
         }

@@ -1,161 +1,177 @@
 package dev.store.server.etcd;
 
 import com.google.protobuf.ByteString;
-import dev.store.api.Limits;
-import dev.store.api.error.ErrorCode;
-import dev.store.api.error.StoreException;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.ScopedKey;
+import dev.store.server.etcd.v3.KeyValue;
 import dev.store.server.etcd.v3.RangeRequest;
-import dev.store.server.etcd.v3.RangeRequest.SortOrder;
-import dev.store.server.etcd.v3.RangeRequest.SortTarget;
+import dev.store.server.etcd.v3.RangeResponse;
 import dev.store.server.etcd.v3.ResponseHeader;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.PriorityQueue;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
- * Evaluates one range of a view just as etcd 3.4 does (server/apply.go and mvcc/kvstore_txn.go there), which differs from
- * Store's own ranges: it counts all keys of the range, whatever filters and limit leave out, and its answer is whole
- * however large, so that it has a bound here.
+ * Evaluates one range on a view with etcd's semantics. The count covers all keys of the range, whatever the filters and the limit
+ * leave out.
+ *
+ * <p>A range that has a limit and is in key order may end early, with {@code more} set, because such a client continues after the
+ * last key. Every other range is returned whole or fails: Kubernetes, for one, ignores {@code more} if it set no limit.
  */
 final class RangeReads {
     private final KeyspaceView view;
     private final RangeRequest request;
+    private final RangeBudget budget;
     private final long revision;
     private final long limit;
-    private final boolean sorts;
-    /** Whether one more than the limit is all that is looked at: etcd does not sort more without an order, only a target. */
-    private final boolean stopsBehindLimit;
-
-    private final RangeAnswer answer = new RangeAnswer();
-    private final List<Candidate> candidates = new ArrayList<>();
-    private long found;
-    private long bytes;
+    private boolean more;
     private long count;
 
-    private record Candidate(ByteString key, KeyRecord found) {}
-
-    private RangeReads(KeyspaceView view, RangeRequest request) {
+    private RangeReads(KeyspaceView view, RangeRequest request, RangeBudget budget) {
         this.view = view;
         this.request = request;
+        this.budget = budget;
         this.revision = Math.max(0, request.getRevision());
-        this.limit = request.getLimit() <= 0 ? Long.MAX_VALUE : request.getLimit();
-        this.sorts = request.getSortTarget() != SortTarget.KEY || request.getSortOrder() == SortOrder.DESCEND;
-        this.stopsBehindLimit = !sorts || (request.getSortOrder() == SortOrder.NONE && !filters(request));
+        this.limit = RangeOrder.limit(request);
     }
 
-    /** Whether the request means the newest record of one key and nothing besides. */
+    /** Whether the request asks for the newest value of one key and nothing else. */
     static boolean isPlainGet(RangeRequest request) {
         return request.getRangeEnd().isEmpty()
                 && request.getRevision() <= 0
                 && !request.getCountOnly()
-                && !filters(request);
+                && !RangeOrder.filters(request);
     }
 
-    /** The encoded answer. */
-    static ByteString evaluate(KeyspaceView view, RangeRequest request, ResponseHeader header) {
-        RangeReads reads = new RangeReads(view, request);
-        if (KeySelection.isEmpty(request.getKey(), request.getRangeEnd())) {
-            // Also where no key is meant, the revision must be one that can be read.
-            view.count(KeySelection.range(request.getKey(), ByteString.EMPTY), reads.revision);
-        } else {
-            reads.read(KeySelection.range(request.getKey(), request.getRangeEnd()));
+    /** The encoded response to a range request. */
+    static ByteString encoded(KeyspaceView view, RangeRequest request, ResponseHeader header, RangeBudget budget) {
+        RangeReads reads = new RangeReads(view, request, budget);
+        RangeAnswer answer = new RangeAnswer();
+        if (reads.needsEntries()) {
+            if (RangeOrder.sorts(request)) {
+                reads.readSorted(answer::add);
+            } else {
+                reads.readInKeyOrder(request.getLimit() > 0, (key, found) -> {
+                    budget.add(reads.size(key, found));
+                    answer.add(key, found, !request.getKeysOnly());
+                });
+            }
         }
-        return reads.answer.done(header, reads.found > reads.limit, reads.count);
+        return answer.done(header, reads.more, reads.count);
     }
 
-    private void read(KeyRange keys) {
+    /** The response to a range in a transaction, which never ends early. */
+    static RangeResponse inTransaction(KeyspaceView view, RangeRequest request, RangeBudget budget) {
+        RangeReads reads = new RangeReads(view, request, budget);
+        RangeResponse.Builder response = RangeResponse.newBuilder().setHeader(EtcdHeaders.inner(view.revision()));
+        if (reads.needsEntries()) {
+            if (RangeOrder.sorts(request)) {
+                reads.readSorted(response::addKvs);
+            } else {
+                reads.readInKeyOrder(false, (key, found) -> {
+                    budget.add(reads.size(key, found) + RangeBudget.OBJECT_BYTES);
+                    response.addKvs(Entries.of(key, found, !request.getKeysOnly()));
+                });
+            }
+        }
+        return response.setMore(reads.more).setCount(reads.count).build();
+    }
+
+    /** Returns false, with the count set, if the request asks only for that. */
+    private boolean needsEntries() {
         if (request.getCountOnly()) {
-            count = view.count(keys, revision);
-            return;
+            count = view.count(keys(), revision);
         }
-        try (KeyspaceView.KeyCursor cursor = view.scan(keys, revision)) {
-            while (cursor.next()) {
-                count++;
-                if (take(cursor)) {
-                    count += countAfter(cursor.scopedKey(), keys);
+        return !request.getCountOnly();
+    }
+
+    private void readInKeyOrder(boolean mayEndEarly, BiConsumer<ByteString, KeyRecord> out) {
+        long taken = 0;
+        try (KeyspaceView.KeyCursor cursor = view.scan(keys(), revision)) {
+            while (nextMatch(cursor)) {
+                ByteString key = ScopedKey.key(cursor.scopedKey());
+                KeyRecord found = cursor.keyRecord();
+                if (taken == limit || (mayEndEarly && taken > 0 && !budget.fitsPage(size(key, found)))) {
+                    more = true;
+                    countRest(cursor);
+                    return;
+                }
+                out.accept(key, found);
+                taken++;
+            }
+        }
+    }
+
+    /** Holds only the best {@code limit} entries, so that the first or last key of a range of any size can be read. */
+    private void readSorted(Consumer<KeyValue> out) {
+        PriorityQueue<KeyValue> worstFirst =
+                new PriorityQueue<>(RangeOrder.of(request).reversed());
+        boolean withValues = RangeOrder.needsValues(request);
+        boolean firstKeysOnly = RangeOrder.sortsFirstKeysOnly(request);
+        try (KeyspaceView.KeyCursor cursor = view.scan(keys(), revision)) {
+            while (nextMatch(cursor)) {
+                KeyValue entry = Entries.of(ScopedKey.key(cursor.scopedKey()), cursor.keyRecord(), withValues);
+                worstFirst.add(entry);
+                if (worstFirst.size() > limit) {
+                    more = true;
+                    budget.remove(heldBytes(worstFirst.remove()));
+                }
+                budget.add(heldBytes(entry));
+                if (more && firstKeysOnly) {
+                    countRest(cursor);
                     break;
                 }
             }
         }
-        if (sorts) {
-            candidates.sort(order());
-            candidates.stream().limit(limit).forEach(candidate -> add(candidate.key, candidate.found));
+        Deque<KeyValue> sorted = new ArrayDeque<>(worstFirst.size());
+        while (!worstFirst.isEmpty()) {
+            sorted.addFirst(worstFirst.remove());
+        }
+        // Each entry is released as it is passed on, so that it is not in memory twice.
+        while (!sorted.isEmpty()) {
+            out.accept(RangeOrder.shown(request, sorted.removeFirst()));
         }
     }
 
-    private long countAfter(ByteString scopedKey, KeyRange keys) {
-        ByteString next = KeyRange.single(scopedKey).end();
-        return next.equals(keys.end()) ? 0 : view.count(new KeyRange(next, keys.end()), revision);
-    }
-
-    /** Takes an entry, and tells whether the rest of them can only be counted. */
-    private boolean take(KeyspaceView.KeyCursor cursor) {
-        KeyRecord current = cursor.keyRecord();
-        if (isFilteredOut(current)) {
-            return false;
+    /** Moves to the next key that passes the filters, and counts every key on the way. */
+    private boolean nextMatch(KeyspaceView.KeyCursor cursor) {
+        while (cursor.next()) {
+            count++;
+            if (!RangeOrder.filters(request) || matches(cursor.keyRecord())) {
+                return true;
+            }
         }
-        found++;
-        boolean behindLimit = found > limit && stopsBehindLimit;
-        if (behindLimit && !sorts) {
-            return true;
-        }
-        ByteString key = ScopedKey.key(cursor.scopedKey());
-        boolean heldValue = sorts ? holdsValues() : !request.getKeysOnly();
-        bytes += key.size() + (heldValue ? current.value().size() : 0);
-        if (bytes > Limits.ETCD_RANGE_BYTES) {
-            throw new StoreException(
-                    ErrorCode.RESULT_TOO_LARGE,
-                    "range: more than " + Limits.ETCD_RANGE_BYTES
-                            + " bytes (expected: at most that; ask with a limit)");
-        }
-        if (sorts) {
-            candidates.add(new Candidate(key, heldValue ? current : current.withoutValue()));
-        } else {
-            add(key, current);
-        }
-        return behindLimit;
+        return false;
     }
 
-    private boolean holdsValues() {
-        return !request.getKeysOnly() || request.getSortTarget() == SortTarget.VALUE;
+    private void countRest(KeyspaceView.KeyCursor cursor) {
+        ByteString next = KeyRange.single(cursor.scopedKey()).end();
+        ByteString end = keys().end();
+        count += next.equals(end) ? 0 : view.count(new KeyRange(next, end), revision);
     }
 
-    private void add(ByteString key, KeyRecord current) {
-        answer.add(key, current, !request.getKeysOnly());
+    private KeyRange keys() {
+        return KeySelection.range(request.getKey(), request.getRangeEnd());
     }
 
-    private static boolean filters(RangeRequest request) {
-        return request.getMinModRevision() != 0
-                || request.getMaxModRevision() != 0
-                || request.getMinCreateRevision() != 0
-                || request.getMaxCreateRevision() != 0;
+    private long size(ByteString key, KeyRecord found) {
+        return (long) key.size() + (request.getKeysOnly() ? 0 : found.value().size());
     }
 
-    private boolean isFilteredOut(KeyRecord current) {
-        return isOutside(current.modRevision(), request.getMinModRevision(), request.getMaxModRevision())
-                || isOutside(current.createRevision(), request.getMinCreateRevision(), request.getMaxCreateRevision());
+    private static long heldBytes(KeyValue entry) {
+        return (long) entry.getKey().size() + entry.getValue().size() + RangeBudget.OBJECT_BYTES;
     }
 
-    private static boolean isOutside(long revision, long min, long max) {
-        return (min != 0 && revision < min) || (max != 0 && revision > max);
+    private boolean matches(KeyRecord found) {
+        return isWithin(found.modRevision(), request.getMinModRevision(), request.getMaxModRevision())
+                && isWithin(found.createRevision(), request.getMinCreateRevision(), request.getMaxCreateRevision());
     }
 
-    /** Equal ones stay in the order of their keys, as the sort is stable. */
-    private Comparator<Candidate> order() {
-        Comparator<ByteString> bytewise = ByteString.unsignedLexicographicalComparator();
-        Comparator<Candidate> order =
-                switch (request.getSortTarget()) {
-                    case KEY -> Comparator.comparing(Candidate::key, bytewise);
-                    case VERSION -> Comparator.comparingLong(candidate -> candidate.found.version());
-                    case CREATE -> Comparator.comparingLong(candidate -> candidate.found.createRevision());
-                    case MOD -> Comparator.comparingLong(candidate -> candidate.found.modRevision());
-                    case VALUE -> Comparator.comparing(candidate -> candidate.found.value(), bytewise);
-                    case UNRECOGNIZED -> throw new StoreException(ErrorCode.INVALID_ARGUMENT, "sort_target: unknown");
-                };
-        return request.getSortOrder() == SortOrder.DESCEND ? order.reversed() : order;
+    private static boolean isWithin(long revision, long min, long max) {
+        return revision >= min && (max == 0 || revision <= max);
     }
 }

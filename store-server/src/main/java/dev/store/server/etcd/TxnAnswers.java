@@ -1,11 +1,15 @@
 package dev.store.server.etcd;
 
+import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.DeleteResult;
 import dev.store.api.v1.PutResult;
 import dev.store.api.v1.RangeResult;
 import dev.store.api.v1.TxnOpResult;
 import dev.store.api.v1.TxnResult;
 import dev.store.server.etcd.v3.DeleteRangeResponse;
+import dev.store.server.etcd.v3.KeyValue;
 import dev.store.server.etcd.v3.PutResponse;
 import dev.store.server.etcd.v3.RangeRequest;
 import dev.store.server.etcd.v3.RangeResponse;
@@ -15,6 +19,7 @@ import dev.store.server.etcd.v3.ResponseOp;
 import dev.store.server.etcd.v3.TxnRequest;
 import dev.store.server.etcd.v3.TxnResponse;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Results of puts, deletions and transactions in etcd's form. */
 final class TxnAnswers {
@@ -82,12 +87,25 @@ final class TxnAnswers {
     }
 
     private static RangeResponse range(RangeRequest request, RangeResult result, ResponseHeader header) {
-        RangeResponse.Builder answer =
-                RangeResponse.newBuilder().setHeader(header).setMore(result.getMore());
-        result.getEntriesList().forEach(entry -> answer.addKvs(Entries.of(entry)));
-        long count = result.getCount() < 0 ? result.getEntriesCount() : result.getCount();
-        return answer.setCount(count)
-                .setMore(result.getMore() && !request.getCountOnly())
+        long limit = RangeOrder.limit(request);
+        if (result.getMore() && result.getEntriesCount() < limit) {
+            // Only below feature level 5. From then on, the state machine refuses such a transaction before it changes
+            // anything.
+            throw new StoreException(
+                    ErrorCode.RESULT_TOO_LARGE,
+                    "request_range: the transaction was applied, but its range exceeds " + Limits.PAGE_ENTRIES
+                            + " keys or " + Limits.PAGE_BYTES + " bytes; upgrade all members to raise this limit");
+        }
+        Stream<KeyValue> entries = result.getEntriesList().stream().map(Entries::of);
+        if (RangeOrder.sortsFirstKeysOnly(request)) {
+            entries =
+                    entries.sorted(RangeOrder.of(request)).limit(limit).map(entry -> RangeOrder.shown(request, entry));
+        }
+        return RangeResponse.newBuilder()
+                .setHeader(header)
+                .addAllKvs(entries.toList())
+                .setCount(result.getCount())
+                .setMore(result.getMore() || result.getEntriesCount() > limit)
                 .build();
     }
 

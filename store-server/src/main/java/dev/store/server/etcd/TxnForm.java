@@ -12,6 +12,7 @@ import dev.store.api.v1.SortTarget;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
 import dev.store.raft.keyspace.Requests;
+import dev.store.raft.keyspace.TxnRules;
 import dev.store.server.etcd.v3.Compare;
 import dev.store.server.etcd.v3.DeleteRangeRequest;
 import dev.store.server.etcd.v3.PutRequest;
@@ -31,6 +32,10 @@ final class TxnForm {
         if (range.getKey().isEmpty()) {
             throw EtcdErrors.emptyKey();
         }
+        if (range.getSortOrder() == RangeRequest.SortOrder.UNRECOGNIZED
+                || range.getSortTarget() == RangeRequest.SortTarget.UNRECOGNIZED) {
+            throw EtcdErrors.invalidSortOption();
+        }
     }
 
     static Put put(PutRequest request) {
@@ -43,7 +48,7 @@ final class TxnForm {
                 .setKeepValue(request.getIgnoreValue())
                 .setKeepLease(request.getIgnoreLease())
                 .build();
-        Requests.put(put);
+        Requests.put(put, TxnRules.ETCD);
         return put;
     }
 
@@ -56,9 +61,6 @@ final class TxnForm {
         }
         if (put.getIgnoreLease() && put.getLease() != 0) {
             throw EtcdErrors.leaseProvided();
-        }
-        if (put.getLease() < 0) {
-            throw EtcdErrors.leaseNotFound();
         }
     }
 
@@ -123,9 +125,15 @@ final class TxnForm {
                 .allMatch(op -> op.hasRequestRange() && op.getRequestRange().getSerializable());
     }
 
-    private static Txn translated(TxnRequest request) {
+    /** A transaction with only the compares of the request. */
+    static Txn.Builder compares(TxnRequest request) {
         Txn.Builder txn = Txn.newBuilder();
         request.getCompareList().forEach(compare -> txn.addCompares(translated(compare)));
+        return txn;
+    }
+
+    private static Txn translated(TxnRequest request) {
+        Txn.Builder txn = compares(request);
         request.getSuccessList().forEach(op -> txn.addThen(translated(op)));
         request.getFailureList().forEach(op -> txn.addOtherwise(translated(op)));
         return txn.build();
@@ -144,33 +152,32 @@ final class TxnForm {
     }
 
     private static Range range(RangeRequest request) {
-        boolean none = request.getMaxModRevision() < 0
-                || request.getMaxCreateRevision() < 0
-                || excludes(request.getMinModRevision(), request.getMaxModRevision())
-                || excludes(request.getMinCreateRevision(), request.getMaxCreateRevision());
-        KeySelector keys = none ? KeySelection.nothing() : KeySelection.of(request.getKey(), request.getRangeEnd());
-        return Range.newBuilder()
-                .setKeys(keys)
-                .setLimit(Math.min(Limits.PAGE_ENTRIES, Math.max(0, request.getLimit())))
+        Range.Builder range = Range.newBuilder()
+                .setKeys(KeySelection.of(request.getKey(), request.getRangeEnd()))
                 .setMaxBytes(Limits.PAGE_BYTES)
-                .setRevision(Math.max(0, request.getRevision()))
-                .setKeysOnly(request.getKeysOnly())
+                .setRevision(request.getRevision())
                 .setCountOnly(request.getCountOnly())
-                .setWithCount(true)
+                .setWithCount(true);
+        if (RangeOrder.sortsFirstKeysOnly(request)) {
+            // TxnAnswers sorts these keys and applies the limit.
+            return range.setLimit(request.getLimit() + 1)
+                    .setKeysOnly(!RangeOrder.needsValues(request))
+                    .build();
+        }
+        // A negative upper bound excludes every key, and so does a lower bound that no revision reaches.
+        boolean none = request.getMaxModRevision() < 0 || request.getMaxCreateRevision() < 0;
+        return range.setLimit(Math.max(0, request.getLimit()))
+                .setKeysOnly(request.getKeysOnly())
                 .setSortBy(sortTarget(request))
                 .setSortOrder(
                         request.getSortOrder() == RangeRequest.SortOrder.DESCEND
                                 ? SortOrder.SORT_ORDER_DESCENDING
                                 : SortOrder.SORT_ORDER_ASCENDING)
-                .setMinModRevision(none ? 0 : Math.max(0, request.getMinModRevision()))
-                .setMaxModRevision(none ? 0 : request.getMaxModRevision())
-                .setMinCreateRevision(none ? 0 : Math.max(0, request.getMinCreateRevision()))
-                .setMaxCreateRevision(none ? 0 : request.getMaxCreateRevision())
+                .setMinModRevision(none ? Long.MAX_VALUE : Math.max(0, request.getMinModRevision()))
+                .setMaxModRevision(Math.max(0, request.getMaxModRevision()))
+                .setMinCreateRevision(Math.max(0, request.getMinCreateRevision()))
+                .setMaxCreateRevision(Math.max(0, request.getMaxCreateRevision()))
                 .build();
-    }
-
-    private static boolean excludes(long min, long max) {
-        return max != 0 && min > max;
     }
 
     private static SortTarget sortTarget(RangeRequest request) {
@@ -180,8 +187,7 @@ final class TxnForm {
             case CREATE -> SortTarget.SORT_TARGET_CREATE_REVISION;
             case MOD -> SortTarget.SORT_TARGET_MOD_REVISION;
             case VALUE -> SortTarget.SORT_TARGET_VALUE;
-            case UNRECOGNIZED ->
-                throw EtcdErrors.invalid("sort_target: " + request.getSortTargetValue() + " (expected: 0 to 4)");
+            case UNRECOGNIZED -> throw EtcdErrors.invalidSortOption();
         };
     }
 

@@ -23,7 +23,7 @@ final class WatchForm {
 
     static WatchSpec of(WatchCreateRequest create) {
         if (create.getStartRevision() < 0) {
-            throw EtcdErrors.invalid("start_revision: " + create.getStartRevision() + " (expected: at least 0)");
+            throw EtcdErrors.compacted();
         }
         if (KeySelection.isEmpty(create.getKey(), create.getRangeEnd())) {
             throw EtcdErrors.plain("mvcc: watcher range is empty");

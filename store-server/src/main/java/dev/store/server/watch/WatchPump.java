@@ -29,6 +29,9 @@ public abstract class WatchPump<Q> extends RequestStream<Q, WatchFrame> {
     /** Only touched by the pump. */
     private final ArrayDeque<WatchFrame> answers = new ArrayDeque<>();
 
+    /** The only watch that may write at present, if any. Only touched by the pump. */
+    private @Nullable OpenWatch reserved;
+
     /**
      * Makes the stream; {@link #start} takes its first request.
      *
@@ -60,6 +63,15 @@ public abstract class WatchPump<Q> extends RequestStream<Q, WatchFrame> {
         wake();
     }
 
+    /** Lets only this watch write, until it is called with null. Responses to requests wait too. */
+    protected final void reserveFor(@Nullable OpenWatch watch) {
+        reserved = watch;
+    }
+
+    protected final @Nullable OpenWatch reserved() {
+        return reserved;
+    }
+
     @Override
     protected final void release() {
         closeWatches();
@@ -75,6 +87,13 @@ public abstract class WatchPump<Q> extends RequestStream<Q, WatchFrame> {
         while (isWritable()) {
             if (frames++ == FRAMES_PER_TURN) {
                 wake();
+                return;
+            }
+            OpenWatch only = reserved;
+            if (only != null) {
+                if (writeReserved(only)) {
+                    continue;
+                }
                 return;
             }
             WatchFrame answer = answers.poll();
@@ -96,6 +115,18 @@ public abstract class WatchPump<Q> extends RequestStream<Q, WatchFrame> {
                 emit(watch, output);
             }
         }
+    }
+
+    /** Returns false if the watch has nothing yet; it wakes the pump when it has. */
+    private boolean writeReserved(OpenWatch watch) {
+        readable.remove(watch);
+        WatchOutput output = watch.poll(FRAME_BYTES);
+        if (output == null) {
+            finishIfDone();
+            return false;
+        }
+        emit(watch, output);
+        return true;
     }
 
     private void takeRequests() {

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedReader;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -17,15 +16,11 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The client port answers HTTP/1 beside gRPC, as etcd's does. */
 @Timeout(60)
@@ -54,33 +49,6 @@ class ClientPortHttpTest extends OneEtcdNode {
         assertThat(get(url + "/health").body()).isEqualTo("{\"health\":\"true\"}");
         assertThat(get(url + "/version").body()).contains("\"etcdserver\":\"" + EtcdFace.VERSION + "\"");
         assertThat(get(url + "/metrics").body()).contains("\netcd_server_has_leader 1\n");
-    }
-
-    @Test
-    @Tag("full")
-    void eachMetricIsOneOfEtcdAndOfItsType(@TempDir Path folder) throws Exception {
-        List<String> ours = types(get(url + "/metrics").body());
-        try (EtcdProcess process = EtcdProcess.start(folder)) {
-            while (!answers(process.url())) {
-                Thread.onSpinWait();
-            }
-            assertThat(types(get(process.url() + "/metrics").body())).containsAll(ours);
-        }
-        assertThat(ours).hasSizeGreaterThan(5);
-    }
-
-    private boolean answers(String address) throws Exception {
-        try {
-            return get(address + "/health").statusCode() == 200;
-        } catch (ConnectException e) {
-            return false;
-        }
-    }
-
-    private static List<String> types(String metrics) {
-        return metrics.lines()
-                .filter(line -> line.startsWith("# TYPE etcd_") || line.startsWith("# TYPE process_resident"))
-                .toList();
     }
 
     @Test

@@ -113,7 +113,7 @@ class EtcdClusterTest {
     void statusNamesTheLeaderAndTheVersionOfTheProtocol() {
         StatusResponse status = at(cluster.follower()).maintenance().status(StatusRequest.getDefaultInstance());
 
-        assertThat(status.getVersion()).isEqualTo("3.4.23");
+        assertThat(status.getVersion()).isEqualTo("3.7.5");
         assertThat(status.getLeader()).isEqualTo(idOf(cluster.leader()));
         assertThat(status.getHeader().getMemberId()).isEqualTo(idOf(cluster.follower()));
         assertThat(status.getRaftTerm()).isPositive();

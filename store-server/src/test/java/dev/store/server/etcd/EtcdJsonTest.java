@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.server.testing.TestCluster;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -26,7 +25,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,8 +44,6 @@ class EtcdJsonTest {
 
     @TempDir
     Path folder;
-
-    private record Call(String path, String body) {}
 
     @BeforeEach
     void start() throws IOException {
@@ -97,80 +93,6 @@ class EtcdJsonTest {
 
     private EtcdStubs etcd() {
         return new EtcdStubs(cluster.node(0).channel());
-    }
-
-    @Test
-    @Tag("full")
-    void answersAreThoseOfEtcd() throws Exception {
-        try (EtcdProcess process = EtcdProcess.start(folder)) {
-            awaitTrue(() -> "{\"health\":\"true\"}".equals(get(process.url(), "/health")));
-
-            for (Call call : calls()) {
-                HttpResponse<String> theirs = post(process.url(), call.path, call.body);
-                HttpResponse<String> ours = post(store, call.path, call.body);
-
-                assertThat(normal(ours.body())).as(call.toString()).isEqualTo(normal(theirs.body()));
-                assertThat(ours.statusCode()).as(call.toString()).isEqualTo(theirs.statusCode());
-            }
-            assertThat(get(store, "/version")).isEqualTo(get(process.url(), "/version"));
-            assertThat(get(store, "/health")).isEqualTo(get(process.url(), "/health"));
-        }
-    }
-
-    private static List<Call> calls() {
-        String a = key("a");
-        String compare =
-                "\"compare\":[{\"key\":" + a + ",\"target\":\"VERSION\",\"result\":\"EQUAL\",\"version\":\"2\"}]";
-        String put = "{\"request_put\":{\"key\":" + a + ",\"value\":" + key("3") + "}}";
-        String range = "{\"request_range\":{\"key\":" + a + "}}";
-        String txn = "{" + compare + ",\"success\":[" + put + "],\"failure\":[" + range + "]}";
-        return List.of(
-                new Call("/v3/kv/put", "{\"key\":" + a + ",\"value\":" + key("1") + "}"),
-                new Call("/v3/kv/put", "{\"key\":" + a + ",\"value\":" + key("2") + ",\"prev_kv\":true}"),
-                new Call("/v3/kv/txn", txn),
-                new Call("/v3/kv/txn", txn),
-                new Call("/v3/kv/range", "{\"key\":" + a + "}"),
-                new Call("/v3beta/kv/range", "{\"key\":" + a + ",\"range_end\":" + key("b") + ",\"limit\":\"1\"}"),
-                new Call("/v3/kv/range", "{\"key\":" + a + ",\"revision\":2}"),
-                new Call("/v3/kv/range", "{\"key\":" + a + ",\"revision\":99}"),
-                new Call("/v3/lease/grant", "{\"ID\":77,\"TTL\":1000}"),
-                new Call("/v3/lease/grant", "{\"ID\":77,\"TTL\":1000}"),
-                new Call("/v3/lease/keepalive", "{\"ID\":\"77\"}"),
-                new Call("/v3/lease/keepalive", "{\"ID\":\"78\"}"),
-                new Call("/v3/kv/put", "{\"key\":" + key("l") + ",\"lease\":77}"),
-                new Call("/v3/kv/put", "{\"key\":" + key("l") + ",\"lease\":78}"),
-                new Call("/v3/kv/lease/timetolive", "{\"ID\":78,\"keys\":true}"),
-                new Call("/v3/lease/leases", "{}"),
-                new Call("/v3/lease/leases", ""),
-                new Call("/v3/kv/lease/revoke", "{\"ID\":77}"),
-                new Call("/v3/lease/revoke", "{\"ID\":77}"),
-                new Call("/v3/kv/deleterange", "{\"key\":" + a + ",\"prev_kv\":true}"),
-                new Call("/v3/kv/compaction", "{\"revision\":4,\"physical\":true}"),
-                new Call("/v3/kv/range", "{\"key\":" + a + ",\"revision\":2}"),
-                new Call("/v3/kv/range", "{}"),
-                new Call("/v3/auth/authenticate", "{\"name\":\"root\",\"password\":\"x\"}"),
-                new Call("/v3/election/leader", "{\"name\":" + key("nobody") + "}"),
-                new Call("/v3/maintenance/alarm", "{\"action\":\"GET\"}"));
-    }
-
-    /** Without what names one cluster. */
-    private static String normal(String body) throws IOException {
-        JsonNode tree = JSON.readTree(body);
-        for (JsonNode header : tree.findValues("header")) {
-            ((ObjectNode) header).remove(List.of("cluster_id", "member_id", "raft_term"));
-        }
-        return tree.toString();
-    }
-
-    private String get(String base, String path) {
-        try {
-            return client.send(HttpRequest.newBuilder(URI.create(base + path)).build(), BodyHandlers.ofString())
-                    .body();
-        } catch (IOException e) {
-            return e.toString();
-        } catch (InterruptedException e) {
-            throw new AssertionError(e);
-        }
     }
 
     private static void awaitTrue(BooleanSupplier condition) {

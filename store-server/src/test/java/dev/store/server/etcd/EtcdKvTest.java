@@ -176,9 +176,8 @@ class EtcdKvTest extends OneEtcdNode {
                         .getKvs(0)
                         .getValue())
                 .isEqualTo(bytes("2"));
-        // The state at the compaction revision can be read, but etcd 3.4 does not hash it.
-        Refusal.expect(() -> hashAt(second), Code.OUT_OF_RANGE, compacted);
-        assertThat(hashAt(second + 1).getCompactRevision()).isEqualTo(second);
+        Refusal.expect(() -> hashAt(second - 1), Code.OUT_OF_RANGE, compacted);
+        assertThat(hashAt(second).getCompactRevision()).isEqualTo(second);
     }
 
     private HashKVResponse hashAt(long revision) {
@@ -258,9 +257,9 @@ class EtcdKvTest extends OneEtcdNode {
                 Code.NOT_FOUND,
                 "etcdserver: requested lease not found");
         Refusal.expect(
-                () -> etcd.kv().put(putOf(key("a"), "x".repeat(1_100_000)).build()),
+                () -> etcd.kv().range(rangeOf(key("a")).setSortOrderValue(3).build()),
                 Code.INVALID_ARGUMENT,
-                "etcdserver: request is too large");
+                "etcdserver: invalid sort option");
         Refusal.expect(
                 () -> etcd.kv().put(putOf(key("a"), "x".repeat(1_600_000)).build()),
                 Code.INVALID_ARGUMENT,

@@ -63,7 +63,7 @@ class EtcdTxnTest extends OneEtcdNode {
     }
 
     @Test
-    void nestedTransactionsDecideForThemselves() {
+    void nestedComparesSeeTheStateBeforeTheTransaction() {
         etcd.put(key("a"), "1");
 
         TxnResponse done = etcd.kv()
@@ -71,7 +71,7 @@ class EtcdTxnTest extends OneEtcdNode {
                         .addCompare(valueIs(key("a"), "1"))
                         .addSuccess(op(putOf(key("b"), "2")))
                         .addSuccess(op(TxnRequest.newBuilder()
-                                .addCompare(valueIs(key("b"), "2"))
+                                .addCompare(modifiedAt(key("b"), 0))
                                 .addSuccess(op(TxnRequest.newBuilder()
                                         .addCompare(valueIs(key("none"), ""))
                                         .addSuccess(op(putOf(key("wrong"), "")))

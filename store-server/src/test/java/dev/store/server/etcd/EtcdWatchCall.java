@@ -9,6 +9,7 @@ import dev.store.server.etcd.v3.WatchGrpc;
 import dev.store.server.etcd.v3.WatchProgressRequest;
 import dev.store.server.etcd.v3.WatchRequest;
 import dev.store.server.etcd.v3.WatchResponse;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -55,6 +56,11 @@ final class EtcdWatchCall implements StreamObserver<WatchResponse>, AutoCloseabl
         requests.onNext(request);
     }
 
+    /** Closes the client's sending side. */
+    void halfClose() {
+        requests.onCompleted();
+    }
+
     /** The next response. */
     WatchResponse next() throws InterruptedException {
         WatchResponse response = responses.poll(20, TimeUnit.SECONDS);
@@ -92,6 +98,6 @@ final class EtcdWatchCall implements StreamObserver<WatchResponse>, AutoCloseabl
 
     @Override
     public void close() {
-        requests.onCompleted();
+        requests.onError(Status.CANCELLED.asRuntimeException());
     }
 }

@@ -173,7 +173,7 @@ class EtcdWatchTest extends OneEtcdNode {
     @Test
     void aRequestForProgressIsAnsweredOnceForTheStream() throws Exception {
         watch.create(all());
-        watch.create(all().setStartRevision(1_000_000));
+        watch.create(all().addFilters(FilterType.NOPUT));
         long put = etcd.put(key("a"), "1");
         assertThat(watch.nextEvent().getKv().getModRevision()).isEqualTo(put);
 
@@ -186,12 +186,66 @@ class EtcdWatchTest extends OneEtcdNode {
     }
 
     @Test
-    void progressOfAStreamWithoutWatchesIsThePresentRevision() throws Exception {
-        long put = etcd.put(key("a"), "1");
+    void aProgressRequestIsIgnoredWithoutWatchesAndWhileAWatchStartsInTheFuture() throws Exception {
+        long now = etcd.put(key("a"), "1");
+        watch.askProgress();
+        assertThat(watch.create(all().addFilters(FilterType.NOPUT)).getCreated())
+                .isTrue();
+        assertThat(watch.create(all().setStartRevision(now + 1)).getCreated()).isTrue();
 
         watch.askProgress();
+        // Requests are handled in order, so this response shows that the progress request has been handled.
+        assertThat(watch.create(all().addFilters(FilterType.NOPUT)).getCreated())
+                .isTrue();
+        long put = etcd.put(key("a"), "2");
+        assertThat(watch.next().getEventsCount()).isEqualTo(1);
 
+        watch.askProgress();
         assertThat(watch.next().getHeader().getRevision()).isEqualTo(put);
+    }
+
+    @Test
+    void anEventAtTheCompactionRevisionHasNoPreviousValue() throws Exception {
+        etcd.put(key("a"), "1");
+        long compacted = etcd.put(key("a"), "2");
+        etcd.put(key("a"), "3");
+        etcd.kv().compact(CompactionRequest.newBuilder().setRevision(compacted).build());
+
+        watch.create(all().setStartRevision(compacted).setPrevKv(true));
+
+        assertThat(watch.nextEvent().hasPrevKv()).isFalse();
+        assertThat(watch.nextEvent().getPrevKv().getValue()).isEqualTo(bytes("2"));
+    }
+
+    @Test
+    void aWatchGoesOnAfterTheClientHasClosedItsSendingSide() throws Exception {
+        watch.create(all());
+        watch.halfClose();
+
+        for (int i = 0; i < 3; i++) {
+            long put = etcd.put(key("a"), "1");
+            assertThat(watch.nextEvent().getKv().getModRevision()).isEqualTo(put);
+        }
+    }
+
+    @Test
+    void nothingComesBetweenTheFragmentsOfARevision() throws Exception {
+        watch.create(all().setFragment(true));
+        watch.create(all().setFragment(true));
+        TxnRequest.Builder large = TxnRequest.newBuilder();
+        for (int i = 0; i < 5; i++) {
+            large.addSuccess(op(putOf(key("k" + i), "x".repeat(100_000))));
+        }
+        etcd.kv().txn(large.build());
+
+        for (int watches = 0; watches < 2; watches++) {
+            WatchResponse first = watch.next();
+            assertThat(first.getFragment()).isTrue();
+            for (WatchResponse part = first; part.getFragment(); ) {
+                part = watch.next();
+                assertThat(part.getWatchId()).isEqualTo(first.getWatchId());
+            }
+        }
     }
 
     @Test
@@ -240,7 +294,7 @@ class EtcdWatchTest extends OneEtcdNode {
         assertThat(inverted.getCreated()).isTrue();
         assertThat(inverted.getCanceled()).isTrue();
         assertThat(inverted.getCancelReason()).isEqualTo("mvcc: watcher range is empty");
-        assertThat(negative.getCancelReason()).contains("start_revision: -1");
+        assertThat(negative.getCancelReason()).isEqualTo("etcdserver: mvcc: required revision has been compacted");
         assertThat(tooLong.getCancelReason()).contains("5000 bytes");
         assertThat(watch.create(all()).getCanceled()).isFalse();
     }

@@ -159,6 +159,7 @@ class LeastPermissionTest {
         member.grpc("keys", "pb.Cluster/MemberList", "");
         member.grpc("keys", "pb.KV/Put", "key: 'app/e' value: 'one' lease: 12");
         member.grpc("keys", "pb.KV/Range", "key: 'app/' range_end: 'app0'", "one");
+        member.grpc("keys", "pb.KV/RangeStream", "key: 'app/' range_end: 'app0'", "one");
         member.grpc(
                 "keys",
                 "pb.KV/Txn",

@@ -26,7 +26,7 @@ final class Outcome {
     }
 
     /** Replaces the cluster id, member id and term in all headers by whether they are set. */
-    private static Message normalized(Message message) {
+    static Message normalized(Message message) {
         if (message instanceof ResponseHeader header) {
             return header.toBuilder()
                     .setClusterId(header.getClusterId() == 0 ? 0 : 1)

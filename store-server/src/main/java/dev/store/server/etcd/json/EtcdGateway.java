@@ -14,9 +14,12 @@ import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.Limits;
 import dev.store.api.error.GrpcErrors;
+import dev.store.server.etcd.v3.DeleteRangeRequest;
 import dev.store.server.etcd.v3.ElectionGrpc;
 import dev.store.server.etcd.v3.LockGrpc;
 import dev.store.server.etcd.v3.RangeRequest;
+import dev.store.server.etcd.v3.RequestOp;
+import dev.store.server.etcd.v3.TxnRequest;
 import dev.store.server.etcd.v3.WatchGrpc;
 import dev.store.server.http.Calls;
 import dev.store.server.http.HttpErrors;
@@ -41,6 +44,9 @@ import java.util.concurrent.CompletableFuture;
 final class EtcdGateway implements HttpService {
     /** From here on an answer is written as JSON beside the event loops. */
     private static final int LARGE_BYTES = 256 << 10;
+
+    /** A transaction that returns no more values than this has a response of a few MiB at most. */
+    private static final int FEW_VALUES = 4;
 
     /** The methods that wait for as long as the client stays connected. */
     private static final Set<String> UNBOUNDED = Set.of(
@@ -103,7 +109,26 @@ final class EtcdGateway implements HttpService {
 
     /** Whether the answer may have up to {@link Limits#ETCD_RANGE_BYTES}. */
     private static boolean mayBeHuge(Message request) {
+        if (request instanceof TxnRequest txn) {
+            return mayBeHuge(txn.getSuccessList()) || mayBeHuge(txn.getFailureList());
+        }
+        if (request instanceof DeleteRangeRequest delete) {
+            return !delete.getRangeEnd().isEmpty() && delete.getPrevKv();
+        }
         return request instanceof RangeRequest range && !range.getRangeEnd().isEmpty() && !range.getCountOnly();
+    }
+
+    private static boolean mayBeHuge(List<RequestOp> branch) {
+        long values = branch.stream()
+                .filter(op -> op.hasRequestRange()
+                        || op.getRequestPut().getPrevKv()
+                        || op.getRequestDeleteRange().getPrevKv())
+                .count();
+        return values > FEW_VALUES
+                || branch.stream()
+                        .anyMatch(op -> op.hasRequestTxn()
+                                || mayBeHuge(op.getRequestRange())
+                                || mayBeHuge(op.getRequestDeleteRange()));
     }
 
     /** Answers are written as JSON, which must not hold up the threads that they come from. */
@@ -115,7 +140,7 @@ final class EtcdGateway implements HttpService {
     private static HttpResponse whole(CompletableFuture<HttpResponse> answer) {
         return HttpResponse.of(answer.exceptionally(failure -> {
             Status status = GrpcErrors.toGrpc(failure).getStatus();
-            return HttpErrors.answer(status.getCode(), text(status));
+            return HttpErrors.answer(httpStatus(status.getCode()), status.getCode(), text(status));
         }));
     }
 
@@ -158,6 +183,13 @@ final class EtcdGateway implements HttpService {
             sent.onCompleted();
         }
         return out;
+    }
+
+    /** As in the gateway of etcd 3.6 and later, which no longer uses status 412. */
+    static HttpStatus httpStatus(Status.Code code) {
+        return code == Status.Code.FAILED_PRECONDITION
+                ? HttpStatus.BAD_REQUEST
+                : HttpStatus.valueOf(HttpErrors.statusOf(code));
     }
 
     static String text(Status status) {

@@ -40,7 +40,7 @@ final class JsonLines implements ClientResponseObserver<Message, Message> {
     @Override
     public void onError(Throwable failure) {
         Status status = Status.fromThrowable(failure);
-        begin(HttpStatus.valueOf(HttpErrors.statusOf(status.getCode())));
+        begin(EtcdGateway.httpStatus(status.getCode()));
         if (out.tryWrite(HttpData.ofUtf8(ofFailure(status.getCode(), EtcdGateway.text(status)) + "\n"))) {
             out.close();
         }
@@ -67,10 +67,11 @@ final class JsonLines implements ClientResponseObserver<Message, Message> {
         }
     }
 
-    /** The last line of a stream that failed. */
+    /** The last line of a stream that failed, with the fields of both the current gateway and that of etcd 3.4. */
     private static String ofFailure(Status.Code code, String message) {
-        int http = HttpErrors.statusOf(code);
-        return "{\"error\":{\"grpc_code\":" + code.value() + ",\"http_code\":" + http + ",\"message\":"
+        int http = EtcdGateway.httpStatus(code).code();
+        return "{\"error\":{\"code\":" + code.value() + ",\"grpc_code\":" + code.value() + ",\"http_code\":" + http
+                + ",\"message\":"
                 + HttpErrors.quoted(message) + ",\"http_status\":"
                 + HttpErrors.quoted(HttpStatus.valueOf(http).reasonPhrase()) + "}}";
     }
