@@ -30,6 +30,7 @@ final class HostRecords {
     private final long ttl;
     private final boolean nodeNames;
     private final Set<Record> added = new HashSet<>();
+    private final Set<List<Object>> endpoints = new HashSet<>();
     private final Map<Name, Host> targets = new LinkedHashMap<>();
     private @Nullable Host alias;
     private int weightDivisor = 1;
@@ -57,10 +58,6 @@ final class HostRecords {
         return query.type() == Type.SRV ? addTargetAddresses() : addAlias();
     }
 
-    static boolean isFromConsul(InstanceState state) {
-        return state.getFromInterface().equals("consul");
-    }
-
     /** The port with a name or protocol; null if the instance has none. A port without either matches any name. */
     static @Nullable Port port(Instance instance, String wanted) {
         if (wanted.isEmpty()) {
@@ -78,18 +75,15 @@ final class HostRecords {
     }
 
     private boolean add(InstanceState state) {
-        Instance instance = state.getInstance();
-        String address = TaggedAddresses.choose(
-                instance, query.type(), Instances.hasOwnAddress(instance) ? instance.getAddress() : "");
+        String address = ConsulFields.serviceAddress(state.getInstance(), query.type());
         Host host = Host.at(address);
         boolean ofNode = false;
         // As in Consul, an address that is the queried name itself stands for the node's address.
         if (address.isEmpty()
                 || (host != null && !host.isAddress() && host.name(Name.root).equals(query.name()))) {
-            String nodeAddress = Instances.nodeAddress(state);
-            String chosen = TaggedAddresses.choose(state.getNode().getInstance(), query.type(), nodeAddress);
+            String chosen = ConsulFields.nodeAddress(state, query.type());
             host = Host.at(chosen);
-            ofNode = chosen.equals(nodeAddress);
+            ofNode = chosen.equals(Instances.nodeAddress(state));
         }
         if (host == null) {
             return true;
@@ -106,17 +100,22 @@ final class HostRecords {
 
     private boolean addService(InstanceState state, Host host, boolean ofNode) {
         Port port = port(state.getInstance(), asked.port());
-        if (port == null && !isFromConsul(state)) {
+        if (port == null && !ConsulFields.isFromConsul(state)) {
             return true;
         }
         Name node = nodeNames && ofNode && host.isAddress()
                 ? Host.name(Instances.host(state.getInstance()) + ".node", asked.origin())
                 : null;
         Name target = node == null ? host.name(asked.origin()) : node;
+        int number = port == null ? 0 : port.getNumber();
+        // As in Consul, ids that share a node, an address and a port count once.
+        if (!endpoints.add(List.of(Instances.host(state.getInstance()), target, number))) {
+            return true;
+        }
         int weight = weight(state);
         int scaled = weight == 0 ? 0 : Math.max(1, weight / weightDivisor);
         Record record = new SRVRecord(
-                query.name(), DClass.IN, ttl, PRIORITY, scaled, port == null ? 0 : port.getNumber(), target);
+                query.name(), DClass.IN, ttl, PRIORITY, scaled, number, target);
         if (!added.add(record)) {
             return true;
         }
@@ -130,7 +129,7 @@ final class HostRecords {
     /** On Store's scale, on which Consul's weight 1 is 100. */
     private static int weight(InstanceState state) {
         Instance instance = state.getInstance();
-        if (isFromConsul(state) && state.getStatus() == HealthStatus.HEALTH_STATUS_WARNING) {
+        if (ConsulFields.isFromConsul(state) && state.getStatus() == HealthStatus.HEALTH_STATUS_WARNING) {
             return Instances.consulWeight(instance, true) * Instances.DEFAULT_WEIGHT;
         }
         return instance.getWeight() == 0 ? Instances.DEFAULT_WEIGHT : instance.getWeight();
@@ -138,7 +137,7 @@ final class HostRecords {
 
     /** All records of a reply share one scale: Consul's if it registered all instances, or if Store's needs more than 16 bits. */
     private static int weightDivisor(List<InstanceState> instances) {
-        boolean consulScale = instances.stream().allMatch(HostRecords::isFromConsul)
+        boolean consulScale = instances.stream().allMatch(ConsulFields::isFromConsul)
                 || instances.stream().anyMatch(state -> weight(state) > MAX_SRV_WEIGHT);
         return consulScale ? Instances.DEFAULT_WEIGHT : 1;
     }

@@ -6,30 +6,32 @@ import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.raft.ReplicaInfo;
+import dev.store.server.records.Instances;
 import dev.store.server.records.KnownService;
 import dev.store.server.settings.Endpoint;
 import java.util.List;
 
-/** Presents the voting members of the cluster as the instances of a service, with their client endpoints. */
+/** Presents the voting members of the cluster as the instances of a service, at their Raft addresses, as Consul does with its servers. */
 final class Members {
     private Members() {}
 
     static KnownService asService(List<ReplicaInfo.MemberAddress> members) {
         List<InstanceState> instances = members.stream()
-                .filter(member -> !member.learner() && !member.clientEndpoint().isEmpty())
+                .filter(member -> !member.learner() && !member.raftEndpoint().isEmpty())
                 .map(Members::instance)
                 .toList();
         return new KnownService(Names.SERVERS, 0, ServicePolicy.getDefaultInstance(), 0, false, instances, instances);
     }
 
     private static InstanceState instance(ReplicaInfo.MemberAddress member) {
-        Endpoint endpoint = Endpoint.parse(member.clientEndpoint());
+        Endpoint endpoint = Endpoint.parse(member.raftEndpoint());
         return InstanceState.newBuilder()
-                .setStatus(HealthStatus.HEALTH_STATUS_PASSING)
+                .setStatus(HealthStatus.HEALTH_STATUS_PASSING).setFromInterface("consul")
                 .setInstance(Instance.newBuilder()
                         .setService(Names.SERVERS)
-                        .setNode(member.name())
-                        .setId(Names.SERVERS)
+                        .setNode(endpoint.host())
+                        .setId(member.name())
+.putAdapterFields(Instances.CONSUL_ADDRESS, "")
                         .setAddress(endpoint.host())
                         .addPorts(Port.newBuilder().setNumber(endpoint.port())))
                 .build();

@@ -1,8 +1,6 @@
 package dev.store.server.dns;
 
-import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
-import dev.store.server.records.Instances;
 import dev.store.server.records.KnownInstance;
 import dev.store.server.records.KnownService;
 import dev.store.server.records.KnownServices;
@@ -32,13 +30,6 @@ final class Names {
 
     private record Cached(CompletableFuture<NameIndex> index, long madeAt) {}
 
-    /**
-     * A node.
-     *
-     * @param registration the node's own record; empty if it has none
-     */
-    record Node(String address, Instance registration) {}
-
     /** @param indexer builds indexes; queries wait for it, so it must have no slow work */
     Names(KnownServices services, Supplier<KnownService> members, Executor indexer, LongSupplier nanos) {
         this.services = services;
@@ -59,12 +50,12 @@ final class Names {
         return servers ? List.of(members.get()) : found;
     }
 
-    /** A node without a record of its own has the address that its newest instance gives it. Null if there is no such node. */
+    /** The record of a node, else the newest instance on it; null if there is no such node. */
     @Nullable
-    Node node(String namespace, String name) {
+    InstanceState node(String namespace, String name) {
         KnownInstance own = services.node(namespace, name);
         if (own != null) {
-            return new Node(own.state().getInstance().getAddress(), own.state().getInstance());
+            return own.state();
         }
         List<InstanceState> instances = services.onHost(namespace, name).stream()
                 .map(KnownInstance::state)
@@ -76,7 +67,6 @@ final class Names {
         }
         return instances.stream()
                 .max(Comparator.comparingLong(InstanceState::getModRevision))
-                .map(state -> new Node(Instances.nodeAddress(state), Instance.getDefaultInstance()))
                 .orElse(null);
     }
 

@@ -133,7 +133,7 @@ final class ServiceLookup {
      */
     private static boolean hasFailed(InstanceState state) {
         return state.getStatus() == HealthStatus.HEALTH_STATUS_CRITICAL
-                && (HostRecords.isFromConsul(state) || reportsFailure(state) || reportsFailure(state.getNode()));
+                && (ConsulFields.isFromConsul(state) || reportsFailure(state) || reportsFailure(state.getNode()));
     }
 
     private static boolean reportsFailure(InstanceState state) {

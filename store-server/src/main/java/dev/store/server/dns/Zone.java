@@ -2,6 +2,7 @@ package dev.store.server.dns;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.store.api.v1.InstanceState;
 import dev.store.raft.access.NameSpan;
 import dev.store.server.edge.Gate;
 import java.net.InetAddress;
@@ -120,17 +121,16 @@ final class Zone {
         return new Permissions(gate, query.caller(), asked.namespace())
                 .require(NameSpan.ALL)
                 .thenCompose(allowed -> {
-                    Names.Node node = names.node(asked.namespace(), name);
+                    InstanceState node = names.node(asked.namespace(), name);
                     if (node == null) {
                         return names.index(asked.namespace()).thenApply(index -> index.hasNodesBelow(name));
                     }
                     if (query.wants(Type.TXT) && query.path().size() == 1) {
-                        node.registration()
-                                .getMetadataMap()
+                        ConsulFields.nodeMetadata(node)
                                 .forEach((key, value) -> query.add(NodeMetadata.record(query.name(), ttl, key, value)));
                     }
                     boolean wanted = query.wants(Type.A) || query.wants(Type.AAAA);
-                    String address = TaggedAddresses.choose(node.registration(), query.type(), node.address());
+                    String address = ConsulFields.nodeAddress(node, query.type());
                     return host(query, wanted ? Host.at(address) : null).thenApply(found -> true);
                 });
     }

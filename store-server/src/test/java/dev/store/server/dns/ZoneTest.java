@@ -112,9 +112,26 @@ class ZoneTest {
     }
 
     @Test
+    void taggedAddressesAndNodeMetadataAreServed() throws IOException {
+        String node = "{\"TaggedAddresses\":{\"lan_ipv6\":\"fd00::8\"},\"Meta\":{\"rack\":\"a\"}}";
+        dns.with(
+                "dual",
+                Asked.at("10.0.0.8", 1, "")
+                        .setNode("both")
+                        .putAdapterFields("consul.node", node)
+                        .putAdapterFields("consul.taggedAddresses", "{\"lan_ipv6\":{\"Address\":\"fd00::9\"}}"));
+
+        assertThat(dns.told("dual.service.consul.", Type.A)).containsExactly("A 10.0.0.8");
+        assertThat(dns.told("dual.service.consul.", Type.AAAA)).containsExactly("AAAA fd00:0:0:0:0:0:0:9");
+        assertThat(dns.told("both.node.consul.", Type.AAAA)).containsExactly("AAAA fd00:0:0:0:0:0:0:8");
+        assertThat(dns.told("both.node.consul.", Type.TXT)).singleElement().asString().contains("rack=a");
+    }
+
+    @Test
     void theVotingMembersAreTheServiceConsul() throws IOException {
         assertThat(dns.told("consul.service.consul.", Type.A)).containsExactly("A 10.9.0.1");
-        assertThat(dns.told("m1.node.consul.", Type.A)).containsExactly("A 10.9.0.1");
+        assertThat(dns.told("consul.service.consul.", Type.SRV)).containsExactly("SRV 1 1 7401 10.9.0.1.node.dc1.consul.");
+        assertThat(dns.told("10.9.0.1.node.dc1.consul.", Type.A)).containsExactly("A 10.9.0.1");
     }
 
     @Test
