@@ -114,8 +114,7 @@ final class HostRecords {
         }
         int weight = weight(state);
         int scaled = weight == 0 ? 0 : Math.max(1, weight / weightDivisor);
-        Record record = new SRVRecord(
-                query.name(), DClass.IN, ttl, PRIORITY, scaled, number, target);
+        Record record = new SRVRecord(query.name(), DClass.IN, ttl, PRIORITY, scaled, number, target);
         if (!added.add(record)) {
             return true;
         }

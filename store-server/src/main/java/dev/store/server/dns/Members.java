@@ -26,12 +26,13 @@ final class Members {
     private static InstanceState instance(ReplicaInfo.MemberAddress member) {
         Endpoint endpoint = Endpoint.parse(member.raftEndpoint());
         return InstanceState.newBuilder()
-                .setStatus(HealthStatus.HEALTH_STATUS_PASSING).setFromInterface("consul")
+                .setStatus(HealthStatus.HEALTH_STATUS_PASSING)
+                .setFromInterface("consul")
                 .setInstance(Instance.newBuilder()
                         .setService(Names.SERVERS)
                         .setNode(endpoint.host())
                         .setId(member.name())
-.putAdapterFields(Instances.CONSUL_ADDRESS, "")
+                        .putAdapterFields(Instances.CONSUL_ADDRESS, "")
                         .setAddress(endpoint.host())
                         .addPorts(Port.newBuilder().setNumber(endpoint.port())))
                 .build();

@@ -124,13 +124,17 @@ class ZoneTest {
         assertThat(dns.told("dual.service.consul.", Type.A)).containsExactly("A 10.0.0.8");
         assertThat(dns.told("dual.service.consul.", Type.AAAA)).containsExactly("AAAA fd00:0:0:0:0:0:0:9");
         assertThat(dns.told("both.node.consul.", Type.AAAA)).containsExactly("AAAA fd00:0:0:0:0:0:0:8");
-        assertThat(dns.told("both.node.consul.", Type.TXT)).singleElement().asString().contains("rack=a");
+        assertThat(dns.told("both.node.consul.", Type.TXT))
+                .singleElement()
+                .asString()
+                .contains("rack=a");
     }
 
     @Test
     void theVotingMembersAreTheServiceConsul() throws IOException {
         assertThat(dns.told("consul.service.consul.", Type.A)).containsExactly("A 10.9.0.1");
-        assertThat(dns.told("consul.service.consul.", Type.SRV)).containsExactly("SRV 1 1 7401 10.9.0.1.node.dc1.consul.");
+        assertThat(dns.told("consul.service.consul.", Type.SRV))
+                .containsExactly("SRV 1 1 7401 10.9.0.1.node.dc1.consul.");
         assertThat(dns.told("10.9.0.1.node.dc1.consul.", Type.A)).containsExactly("A 10.9.0.1");
     }
 

@@ -1,0 +1,5 @@
+/** Differential tests of DNS, beside the DNS interface of a real Consul server. */
+@NullMarked
+package dev.store.jepsen.differential.dns;
+
+import org.jspecify.annotations.NullMarked;
