@@ -44,7 +44,12 @@ final class ServiceText {
 
     /** A status, and whether callers are kept away. */
     static String condition(InstanceState state) {
-        return status(state.getStatus()) + (state.getInstance().getDraining() ? ", draining" : "");
+        boolean byNode = state.getStatus() != HealthStatus.HEALTH_STATUS_PASSING
+                && state.getStatus() == state.getNode().getStatus();
+        return status(state.getStatus())
+                + (byNode ? " (node)" : "")
+                + (state.getInstance().getDraining() ? ", draining" : "")
+                + (state.getDrainedByNode() ? " (node)" : "");
     }
 
     /** How long ago a moment was. */
@@ -89,6 +94,11 @@ final class ServiceText {
                 .array("checks");
         for (CheckState check : state.getChecksList()) {
             check(json.object(), check).endObject();
+        }
+        if (state.hasNode()) {
+            json.endArray().array("node_checks");
+            state.getNode().getChecksList().forEach(check -> check(json.object(), check)
+                    .endObject());
         }
         Origin origin = Origin.of(state.getModifiedBy(), state.getFromAddress(), state.getFromInterface());
         json.endArray()

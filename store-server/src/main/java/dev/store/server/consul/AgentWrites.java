@@ -36,12 +36,7 @@ final class AgentWrites {
 
     void add(ConsulRoutes routes) {
         routes.put("agent/service/register", AgentWrites::register)
-                .put("agent/service/deregister/", ask -> {
-                    String id = ask.name("service ID");
-                    return write(
-                            ask,
-                            registrar -> registrar.deregister(registrar.places().service(id, WRITE)));
-                })
+                .put("agent/service/deregister/", AgentWrites::deregister)
                 .put("agent/service/maintenance/", AgentWrites::serviceMaintenance)
                 .put("agent/maintenance", AgentWrites::nodeMaintenance)
                 .put("agent/check/register", AgentWrites::registerCheck)
@@ -85,6 +80,18 @@ final class AgentWrites {
                 edit.removeChecks(id -> !kept.contains(id) && !id.equals(ShownChecks.maintenanceId(definition)));
             }
             return registrar.write(edit);
+        });
+    }
+
+    private static CompletableFuture<Answer> deregister(Ask ask) {
+        String id = ask.name("service ID");
+        return write(ask, registrar -> {
+            Places places = registrar.places();
+            KnownInstance found = places.service(id, WRITE);
+            if (Places.isOwn(found.state(), ask.from())) {
+                places.departed().add(places.namespace(), ask.from(), id);
+            }
+            return registrar.deregister(found);
         });
     }
 

@@ -61,6 +61,7 @@ final class Backend {
     private final Core core;
     private final KnownServices services;
     private final NewestLevel level;
+    private final DepartedIds departed = new DepartedIds();
 
     Backend(Calls calls, Core core, KnownServices services) {
         this.calls = calls;
@@ -149,7 +150,7 @@ final class Backend {
     /** Finds instances for a caller, after a linearizable read. */
     CompletableFuture<Places> places(Ask ask, Permissions permissions) {
         return fresh(ask, ReadOptions.getDefaultInstance())
-                .thenApply(revision -> new Places(services, permissions, ask.from(), revision));
+                .thenApply(revision -> new Places(services, permissions, ask.from(), revision, departed));
     }
 
     /** Whether all members support node records and options of single checks. */

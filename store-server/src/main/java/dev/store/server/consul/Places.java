@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param services this member's view, which has reached the revision of a linearizable read
  * @param host the caller's address, which is the name of its node
  */
-record Places(KnownServices services, Permissions permissions, String host, long revision) {
+record Places(KnownServices services, Permissions permissions, String host, long revision, DepartedIds departed) {
     private static final List<String> IMPLIED_CHECKS = List.of("service:", "_service_maintenance:");
 
     String namespace() {
@@ -144,6 +144,10 @@ record Places(KnownServices services, Permissions permissions, String host, long
         Optional<KnownInstance> own = fitting.stream()
                 .filter(known -> isOwn(known.state(), host))
                 .max(Comparator.comparingLong(known -> known.state().getModRevision()));
-        return own.isPresent() || fitting.size() != 1 ? own : Optional.of(fitting.get(0));
+        return own.isPresent() || fitting.size() != 1
+                ? own
+                : Optional.of(fitting.get(0))
+                        .filter(only -> !departed.contains(
+                                namespace(), host, only.registered().getId()));
     }
 }

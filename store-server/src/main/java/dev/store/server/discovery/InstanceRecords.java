@@ -36,7 +36,7 @@ final class InstanceRecords {
     private @Nullable InstanceRecord definition;
     private @Nullable KeyRecord definitionRecord;
     private @Nullable KeyRecord heartbeat;
-    private @Nullable InstanceState node;
+    private @Nullable LiveInstance node;
     private long lapsedAtMs;
     private long criticalRevision;
     private @Nullable LiveInstance live;
@@ -67,7 +67,6 @@ final class InstanceRecords {
                     + 100L * instance.getAdapterFieldsCount()
                     + 200L * instance.getChecksCount();
         }
-        bytes += node == null ? 0 : node.getSerializedSize();
         for (CheckResult result : checks.values()) {
             bytes += 300 + 3L * result.value.getOutput().length();
         }
@@ -133,7 +132,7 @@ final class InstanceRecords {
     }
 
     /** Takes the state of its node; null if the node has no record. */
-    void node(@Nullable InstanceState state) {
+    void node(@Nullable LiveInstance state) {
         node = state;
         live = null;
     }
@@ -190,13 +189,13 @@ final class InstanceRecords {
                 criticalRevision,
                 lapsed && !checks.containsKey(InstanceKey.HEARTBEAT),
                 stored);
-        made = made.shownAs(onNode(CheckStates.withoutSecrets(state)));
+        made = made.shownAs(onNode(CheckStates.withoutSecrets(state)), node);
         live = made;
         return made;
     }
 
     private InstanceState onNode(InstanceState own) {
-        InstanceState host = node;
+        InstanceState host = node == null ? null : node.state();
         if (host == null) {
             return own;
         }

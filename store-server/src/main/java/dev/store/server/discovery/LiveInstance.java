@@ -6,6 +6,7 @@ import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.server.records.KnownInstance;
+import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -24,6 +25,7 @@ final class LiveInstance {
     private final boolean lapseUnnoted;
     private final Map<String, StoredCheck> storedChecks;
     private final Instance registered;
+    private final @Nullable LiveInstance node;
     private volatile @Nullable ByteString encoded;
 
     /**
@@ -51,9 +53,10 @@ final class LiveInstance {
         this.lapseUnnoted = lapseUnnoted;
         this.storedChecks = Map.copyOf(storedChecks);
         this.registered = state.getInstance();
+        this.node = null;
     }
 
-    private LiveInstance(LiveInstance own, InstanceState shown) {
+    private LiveInstance(LiveInstance own, InstanceState shown, @Nullable LiveInstance node) {
         this.key = own.key;
         this.registration = own.registration;
         this.state = shown;
@@ -62,6 +65,7 @@ final class LiveInstance {
         this.lapseUnnoted = own.lapseUnnoted;
         this.storedChecks = own.storedChecks;
         this.registered = own.registered;
+        this.node = node;
     }
 
     /**
@@ -72,8 +76,8 @@ final class LiveInstance {
     record StoredCheck(long revision, long leaseId) {}
 
     /** The same instance, with another state for clients to see. */
-    LiveInstance shownAs(InstanceState shown) {
-        return new LiveInstance(this, shown);
+    LiveInstance shownAs(InstanceState shown, @Nullable LiveInstance onNode) {
+        return new LiveInstance(this, shown, onNode);
     }
 
     KnownInstance known() {
@@ -175,10 +179,18 @@ final class LiveInstance {
     ByteString encoded() {
         ByteString bytes = encoded;
         if (bytes == null) {
-            bytes = state.toByteString();
+            bytes = node == null ? state.toByteString() : encodedWith(node.encoded());
             encoded = bytes;
         }
         return bytes;
+    }
+
+    /** All instances of a node share the bytes of its state, so that a large node does not multiply the memory that they need. */
+    private ByteString encodedWith(ByteString nodeState) {
+        ByteArrayOutputStream own = new ByteArrayOutputStream();
+        own.writeBytes(state.toBuilder().clearNode().build().toByteArray());
+        SnapshotChange.writeHead(own, InstanceState.NODE_FIELD_NUMBER, nodeState.size());
+        return ByteString.copyFrom(own.toByteArray()).concat(nodeState);
     }
 
     /** Whether whoever has been sent the one need not be sent the other. */

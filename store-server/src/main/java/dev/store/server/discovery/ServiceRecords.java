@@ -107,9 +107,7 @@ final class ServiceRecords {
             return;
         }
         LiveInstance node = nodes == null ? null : nodes.find(InstanceKey.of(Instances.nodeRef(host)));
-        instanceBytes -= records.sizeBytes();
-        records.node(node == null ? null : node.state());
-        instanceBytes += records.sizeBytes();
+        records.node(node);
         lastChange = Math.max(lastChange, revision);
         if (node != null) {
             lastChange = Math.max(lastChange, node.state().getModRevision());

@@ -277,9 +277,7 @@ final class ServiceView implements RecordView {
         Map<String, ServiceRecords> services = records.getOrDefault(namespace, Map.of());
         ServiceRecords service = services.get(name);
         if (service != null && !name.equals(Instances.NODES)) {
-            heldBytes -= service.sizeBytes();
             keys.forEach(key -> service.attachNode(key, shown.nodes, revision));
-            heldBytes += service.sizeBytes();
         }
         ServiceSnapshot snapshot = service == null ? null : service.snapshot(revision);
         shown.set(name, snapshot, keys);

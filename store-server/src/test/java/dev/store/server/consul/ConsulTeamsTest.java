@@ -108,6 +108,31 @@ class ConsulTeamsTest {
     }
 
     @Test
+    void aTeamCannotChangeANodeOrWatchAnotherTeamThroughAnAlias() {
+        ConsulClient a = as("a", 0);
+        String node = "{\"Node\":\"rack\",\"Address\":\"10.0.0.7\"";
+        ok(as("b", 0).put("catalog/register", node + ",\"Service\":{\"Service\":\"b-db\"}}"));
+        // Without the permission for nodes, the check applies to the team's own service only.
+        ok(a.put("catalog/register", node + ",\"Service\":{\"Service\":\"a-db\"},\"Check\":{\"Name\":\"down\"}}"));
+        assertThat(a.get("health/service/a-db?passing").json()).isEmpty();
+
+        List<Answer> refused = List.of(
+                a.put("catalog/register", node + ",\"Check\":{\"Name\":\"down\"}}"),
+                a.put("agent/maintenance?enable=true", ""),
+                a.put("agent/check/register", "{\"Name\":\"down\",\"TTL\":\"1h\"}"),
+                a.put(
+                        "agent/service/register",
+                        "{\"Name\":\"a-alias\",\"Check\":{\"AliasNode\":\"rack\",\"AliasService\":\"b-db\"}}"));
+
+        assertThat(refused).extracting(Answer::status).containsOnly(403);
+        ok(a.put(
+                "agent/service/register",
+                "{\"Name\":\"a-alias\",\"Check\":{\"AliasNode\":\"rack\",\"AliasService\":\"a-db\"}}"));
+        ok(a.put("catalog/deregister", "{\"Node\":\"rack\"}"));
+        assertThat(as("b", 1).get("health/service/b-db?passing").json()).hasSize(1);
+    }
+
+    @Test
     void errorsNameNoServiceOfAnotherTeam() {
         register(as("a", 0), "a-secret", "app-8080");
 

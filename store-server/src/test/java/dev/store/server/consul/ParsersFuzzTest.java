@@ -59,6 +59,23 @@ class ParsersFuzzTest {
     }
 
     @Test
+    void catalogChecksAreTakenOrRefused() {
+        Fuzz.damage(
+                List.of("{\"Checks\":[{\"Name\":\"a\",\"Status\":\"passing\",\"Definition\":{\"HTTP\":\"http://a/\","
+                        + "\"Interval\":\"10s\",\"TTL\":5,\"Header\":{\"a\":[\"b\"]},\"TLSSkipVerify\":true}}]}"),
+                text -> {
+                    try {
+                        InstanceEdit edit =
+                                InstanceEdit.replacing(Registrar.recordOf(CatalogNode.ofHost("h")), List.of());
+                        CatalogCheck.all(Json.read(HttpData.ofUtf8(text)), "h", "")
+                                .forEach(check -> check.addTo(edit));
+                    } catch (ConsulException e) {
+                        assertThat(e.status()).isEqualTo(400);
+                    }
+                });
+    }
+
+    @Test
     void parametersAreTakenOrRefused() {
         Fuzz.damage(List.of("recurse&index=12&wait=1m30s&tag=a%20b&tag=c+d&cas=18446744073709551615"), text -> {
             try {

@@ -3,11 +3,17 @@ package dev.store.server.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.v1.Check;
+import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.HttpCheck;
+import dev.store.api.v1.HttpHeader;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.Put;
+import dev.store.api.v1.ReportedCheck;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.InstanceRecord;
+import dev.store.server.records.Instances;
 import dev.store.server.records.KnownService;
 import dev.store.server.records.KnownServices;
 import dev.store.server.records.RecordChange;
@@ -56,6 +62,54 @@ class ServiceViewTest {
     private Instance shown(String node) {
         return Objects.requireNonNull(view.find("default", new InstanceKey("web", node, "1")))
                 .instance();
+    }
+
+    @Test
+    void aLoadedViewHasTheNodesOfInstancesAndKnowsThatAMissingTtlResultHasExpired() {
+        InstanceKey node = InstanceKey.of(Instances.nodeRef("A"));
+        Check ttl = Check.newBuilder()
+                .setName("ttl")
+                .setInitial(HealthStatus.HEALTH_STATUS_PASSING)
+                .setReported(ReportedCheck.newBuilder().setTtlMs(1_000))
+                .build();
+        view.loading();
+        view.load("default", RecordKind.INSTANCE, key("a"), stored(instance("a"), 1));
+        view.load(
+                "default",
+                RecordKind.INSTANCE,
+                node.instanceRecord(),
+                stored(
+                        DiscoveryCalls.persistent(node.service(), node.node(), node.id())
+                                .addChecks(ttl),
+                        2));
+        view.loaded(2);
+
+        assertThat(view.services("default")).containsOnlyKeys("web");
+        assertThat(view.services("default").firstEntry().getValue().lastChange())
+                .isEqualTo(2);
+        assertThat(view.find("default", InstanceIndex.By.HOST, "A"))
+                .singleElement()
+                .matches(LiveInstance::critical)
+                .matches(live -> live.criticalRevision() == 0, "not removed for the failure of its node");
+    }
+
+    @Test
+    void clientsDoNotSeeTheHeadersAndBodyOfACheck() {
+        HttpCheck.Builder http = HttpCheck.newBuilder()
+                .setBody("secret")
+                .addHeaders(HttpHeader.newBuilder().setName("Authorization").setValue("secret"));
+        apply(
+                "a",
+                stored(instance("a").addChecks(Check.newBuilder().setName("c").setHttp(http)), 1),
+                1);
+
+        assertThat(shown("a").getChecks(0).getHttp()).isEqualTo(http.build());
+        assertThat(view.find("default", InstanceIndex.By.ID, "1")
+                        .get(0)
+                        .encoded()
+                        .toStringUtf8())
+                .contains("Authorization")
+                .doesNotContain("secret");
     }
 
     @Test
