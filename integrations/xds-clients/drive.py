@@ -34,7 +34,8 @@ routes: [{targets: [{subset: %s}]}]
 EJECTION = "ejection: {afterFailures: 5, time: 60s}"
 ROUNDS = 9
 # Clients wait longer and longer between two attempts to connect.
-BACK_OFF_SECONDS = 60
+BACK_OFF_SECONDS = 120
+FAIL_OVER = {"python", "node"}
 
 
 def none_failed(answers):
@@ -106,15 +107,26 @@ def losses(cluster, clients, instances, store):
     instances["b"].leave()
     clients.step("a member is killed, and no call fails", none_failed, seconds=5,
                  during=lambda: subprocess.run([store, "cluster", "kill", "1"], check=True, stdout=subprocess.DEVNULL))
-    # Who knows all it needs asks no other member, so it hears of changes again when its own is back.
+    # The others stay with their member, because they do not know the ipv4: target that lists all members.
+    follows(clients, Backend(cluster, "meanwhile"), "fails over to another member", FAIL_OVER & set(clients.running))
     subprocess.run([store, "cluster", "restart", "1"], check=True, stdout=subprocess.DEVNULL)
-    back, heard = Backend(cluster, "late").written, {}
-    while len(heard) < len(clients.running) and time.time() < back + BACK_OFF_SECONDS:
+    follows(clients, Backend(cluster, "late"), "is steered again once its member is back", clients.running)
+
+    subprocess.run([store, "cluster", "destroy", "--yes"], check=True, stdout=subprocess.DEVNULL)
+    subprocess.run([store, "cluster", "start", "--base-port", os.environ["BASE_PORT"], "--wait", "3m"],
+                   check=True, stdout=subprocess.DEVNULL)
+    follows(clients, Backend(cluster, "anew"), "follows a new cluster with lower revisions", clients.running)
+
+
+def follows(clients, instance, what, names):
+    """Checks that the named clients start calling a new instance."""
+    heard = {}
+    while not set(names) <= set(heard) and time.time() < instance.written + BACK_OFF_SECONDS:
         for name, reply in clients.order(seconds=0.5).items():
-            if "late" in reply["first"]:
-                heard.setdefault(name, reply["first"]["late"] - back)
-    for name in clients.running:
-        clients.judge(name, "is steered again once its member is back", name in heard, f"after {heard.get(name, 0):.1f} s")
+            if instance.name in reply["first"]:
+                heard.setdefault(name, reply["first"][instance.name] - instance.written)
+    for name in sorted(names):
+        clients.judge(name, what, name in heard, f"after {heard.get(name, 0):.1f} s")
 
 
 def main():

@@ -260,6 +260,18 @@ public final class Limits {
     /** Bytes of the id and labels by which gray releases of traffic policies choose a caller. */
     public static final int TRAFFIC_CALLER_BYTES = 1_024;
 
+    /** Most bytes of a traffic policy's routes once they are repeated for each of its matches and hosts, as proxies need them. */
+    public static final int TRAFFIC_PROXY_BYTES = 4 * 1024 * 1024;
+
+    /** Most policies of other services whose routes one call passes through. */
+    public static final int TRAFFIC_MERGED_DEPTH = 4;
+
+    /** Most bytes of the routes that a traffic policy takes from the policies of its targets. */
+    public static final int TRAFFIC_MERGED_BYTES = 512 * 1024;
+
+    /** Most bytes of a request body that a proxy buffers so that it can retry the request. */
+    public static final int TRAFFIC_RETRY_BODY_BYTES = 16 * 1024 * 1024;
+
     /** Most services that one watch of traffic policies names. */
     public static final int TRAFFIC_WATCH_SERVICES = 1_000;
 

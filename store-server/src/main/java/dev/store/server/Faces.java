@@ -14,6 +14,7 @@ import dev.store.server.keys.KeysFace;
 import dev.store.server.locks.LockFace;
 import dev.store.server.maintenance.MaintenanceFace;
 import dev.store.server.spring.SpringFace;
+import dev.store.server.steering.PolicyPublication;
 import dev.store.server.steering.PolicyRule;
 import dev.store.server.steering.PolicyView;
 import dev.store.server.tenants.TenantFace;
@@ -33,7 +34,7 @@ final class Faces {
                 new KeysFace(),
                 new MaintenanceFace(),
                 services,
-                new ConfigFace(List.of(traffic)),
+                new ConfigFace(List.of(new PolicyPublication(traffic, policies, services.known()))),
                 new TrafficFace(traffic, policies, services.known(), threads.watches()),
                 new LockFace(),
                 new AccessFace(),

@@ -5,6 +5,7 @@ import dev.store.api.client.Calls;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.TrafficPolicy;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * known, so that no call is lost on the way to a new one.
  */
 final class Destinations implements AutoCloseable {
+    /** How long the first calls wait for the services that the policy leads to. The caller may not be allowed to read one. */
+    private static final Duration TARGETS_TIMEOUT = Duration.ofSeconds(2);
+
     private final ServicesClient services;
     private final String service;
     private final Listener listener;
@@ -27,6 +31,7 @@ final class Destinations implements AutoCloseable {
     private Steering inForce;
     private volatile TrafficPolicy newest = TrafficPolicy.getDefaultInstance();
     private boolean policyKnown;
+    private boolean awaitsTargets = true;
     private boolean closed;
 
     /** Is told of what changes, on several threads; may block. */
@@ -48,7 +53,20 @@ final class Destinations implements AutoCloseable {
             newest = policy;
             calls.workers().execute(() -> steer(false));
         });
-        var unused = policies.known().thenRun(() -> calls.workers().execute(() -> steer(true)));
+        var unused = policies.known().thenRun(() -> {
+            calls.workers().execute(() -> steer(true));
+            calls.after(TARGETS_TIMEOUT, () -> calls.workers().execute(this::stopAwaitingTargets));
+        });
+    }
+
+    private void stopAwaitingTargets() {
+        synchronized (this) {
+            if (!awaitsTargets) {
+                return;
+            }
+            awaitsTargets = false;
+        }
+        settle();
     }
 
     Destinations start() {
@@ -137,6 +155,11 @@ final class Destinations implements AutoCloseable {
             }
             if (names(wanted).stream().allMatch(name -> state(name) != null)) {
                 inForce = wanted;
+                awaitsTargets = false;
+            }
+            if (awaitsTargets) {
+                // The first calls would ignore the policy.
+                return;
             }
         }
         listener.changed();

@@ -98,7 +98,9 @@ final class PolicyWatch implements AutoCloseable {
         failures = 0;
         for (TrafficVersion version : message.getPoliciesList()) {
             if (version.getPolicy().getService().equals(service)) {
-                arriving = version.getDeleted() ? TrafficPolicy.getDefaultInstance() : version.getPolicy();
+                arriving = version.getDeleted()
+                        ? TrafficPolicy.getDefaultInstance()
+                        : version.hasResolved() ? version.getResolved() : version.getPolicy();
             }
         }
         inStep |= message.getInStep();

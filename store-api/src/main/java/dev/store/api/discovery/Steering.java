@@ -107,14 +107,14 @@ final class Steering {
         if (route.isEmpty()) {
             return new Steered(all, rulesOfOthers);
         }
-        Destination to = TrafficShares.target(route.get(), point())
+        Destination to = TrafficShares.target(route.get(), point(TrafficShares.total(route.get())))
                 .map(this::destination)
                 .orElse(all);
         return new Steered(to, rules.getOrDefault(route.get(), rulesOfOthers));
     }
 
-    private int point() {
-        return (int) (((turn.getAndAdd(GOLDEN) >>> 32) * TrafficShares.WHOLE) >>> 32);
+    private int point(int total) {
+        return (int) (((turn.getAndAdd(GOLDEN) >>> 32) * total) >>> 32);
     }
 
     private Destination destination(TrafficTarget target) {

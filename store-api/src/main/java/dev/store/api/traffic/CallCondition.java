@@ -47,21 +47,36 @@ final class CallCondition {
             condition.value("header " + name, header, call -> call.header(name));
         }
         for (TrafficValueMatch parameter : match.getQueryList()) {
-            condition.value("parameter " + parameter.getName(), parameter, call -> call.parameter(parameter.getName()));
+            condition.parameter(parameter);
         }
         return condition;
     }
 
+    private void parameter(TrafficValueMatch match) {
+        String of = "parameter " + match.getName();
+        Function<SeenCall, @Nullable String> value = call -> call.parameter(match.getName());
+        TrafficValueMatch raw = QueryValues.inAnyEncoding(match);
+        if (raw.equals(match)) {
+            value(of, match, value);
+            return;
+        }
+        String test = match.hasExact() ? "is " : match.getPrefix().isEmpty() ? "ends with " : "begins with ";
+        String expected = test + shown(match.getExact() + match.getPrefix() + match.getSuffix());
+        there(of, match, expected, value, Pattern.compile(raw.getRegex())::matches);
+    }
+
     private void path(TrafficMatch match) {
         if (!match.getPath().isEmpty()) {
-            add("path", "is " + shown(match.getPath()), SeenCall::path, match.getPath()::equals);
+            List<String> paths = RequestPaths.spellings(match.getPath(), false);
+            add("path", "is " + shown(match.getPath()), SeenCall::path, seen -> seen != null && paths.contains(seen));
         }
         if (!match.getPathPrefix().isEmpty()) {
+            List<String> prefixes = RequestPaths.spellings(match.getPathPrefix(), true);
             add(
                     "path",
                     "begins with " + shown(match.getPathPrefix()),
                     SeenCall::path,
-                    seen -> seen != null && seen.startsWith(match.getPathPrefix()));
+                    seen -> seen != null && prefixes.stream().anyMatch(seen::startsWith));
         }
         if (!match.getPathRegex().isEmpty()) {
             Pattern pattern = Pattern.compile(match.getPathRegex());
@@ -75,7 +90,9 @@ final class CallCondition {
 
     private static boolean isHost(String wanted, String host) {
         return wanted.equals("*")
-                || (wanted.startsWith("*.") ? host.endsWith(wanted.substring(1)) : host.equals(wanted));
+                || (wanted.startsWith("*.")
+                        ? host.length() >= wanted.length() && host.endsWith(wanted.substring(1))
+                        : host.equals(wanted));
     }
 
     private void value(String of, TrafficValueMatch match, Function<SeenCall, @Nullable String> value) {

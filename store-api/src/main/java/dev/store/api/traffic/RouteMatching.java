@@ -18,6 +18,7 @@ public final class RouteMatching {
     private record Compiled(TrafficRoute route, String label, List<CallCondition> conditions) {}
 
     private final List<Compiled> routes = new ArrayList<>();
+    private final String service;
 
     /**
      * Reads the routes of a policy.
@@ -25,6 +26,7 @@ public final class RouteMatching {
      * @throws PatternSyntaxException if an expression is none; members publish no such policy
      */
     public RouteMatching(TrafficPolicy policy) {
+        service = policy.getService();
         for (int i = 0; i < policy.getRoutesCount(); i++) {
             TrafficRoute route = policy.getRoutes(i);
             List<CallCondition> conditions =
@@ -35,7 +37,7 @@ public final class RouteMatching {
 
     /** The route that decides about a call; empty if none matches, and the call goes to all instances. */
     public Optional<TrafficRoute> route(TrafficCall call) {
-        SeenCall seen = new SeenCall(call);
+        SeenCall seen = new SeenCall(call, service);
         for (Compiled compiled : routes) {
             if (matches(compiled, seen)) {
                 return Optional.of(compiled.route);
@@ -46,7 +48,7 @@ public final class RouteMatching {
 
     /** The routes in order up to the one that decides, each with the reason why it does or does not. */
     public List<TrafficStep> steps(TrafficCall call) {
-        SeenCall seen = new SeenCall(call);
+        SeenCall seen = new SeenCall(call, service);
         List<TrafficStep> steps = new ArrayList<>();
         for (Compiled compiled : routes) {
             boolean matched = matches(compiled, seen);

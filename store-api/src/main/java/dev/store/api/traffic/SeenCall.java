@@ -1,19 +1,23 @@
 package dev.store.api.traffic;
 
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The parts of a call that conditions look at. */
 final class SeenCall {
     private final TrafficCall call;
+    private final String service;
     private final String path;
     private final @Nullable String query;
 
-    SeenCall(TrafficCall call) {
+    /** @param service the host of a call that names none */
+    SeenCall(TrafficCall call, String service) {
+        this.service = service;
         this.call = call;
         String whole = call.path();
         int mark = whole.indexOf('?');
-        path = mark < 0 ? whole : whole.substring(0, mark);
+        path = RequestPaths.normalize(mark < 0 ? whole : whole.substring(0, mark));
         query = mark < 0 ? null : whole.substring(mark + 1);
     }
 
@@ -27,15 +31,28 @@ final class SeenCall {
 
     /** In lower case, without its port. */
     String host() {
-        String host = call.host().toLowerCase(Locale.ROOT);
+        String host = authority().toLowerCase(Locale.ROOT);
         int colon = host.lastIndexOf(':');
         // The colons of an IPv6 address stand in brackets.
         return colon > host.lastIndexOf(']') ? host.substring(0, colon) : host;
     }
 
+    /** The host with its port, without the trailing dot of a fully qualified name. */
+    private String authority() {
+        String named = call.host().isEmpty() ? call.header("host") : call.host();
+        String host = named == null ? service : named;
+        return host.endsWith(".") ? host.substring(0, host.length() - 1) : host.replace(".:", ":");
+    }
+
+    /** A header as a proxy sees it: the proxy always knows the host, and sets {@code x-forwarded-proto} if the caller has not. */
     @Nullable
     String header(String name) {
-        return call.header(name);
+        return switch (name) {
+            case "host" -> authority();
+            case ":path" -> query == null ? path : path + "?" + query;
+            case "x-forwarded-proto" -> Objects.requireNonNullElse(call.header(name), "http");
+            default -> call.header(name);
+        };
     }
 
     /** The first value of a parameter, as it is written; null if there is none. */

@@ -22,10 +22,19 @@ public final class TrafficShares {
         return target.hasWeight() ? target.getWeight() : route.getTargetsCount() == 1 ? WHOLE : 0;
     }
 
+    /** The sum of a route's weights: {@link #WHOLE} in a published policy, and possibly more in a resolved policy. */
+    public static int total(TrafficRoute route) {
+        int total = 0;
+        for (TrafficTarget target : route.getTargetsList()) {
+            total += weight(route, target);
+        }
+        return total;
+    }
+
     /**
      * The target of one call.
      *
-     * @param point from 0 to 99: by chance, or the same for calls that belong together
+     * @param point less than the {@link #total}: random, or the same for calls that belong together
      * @return empty if the route names none, and its calls go to all instances of the service
      */
     public static Optional<TrafficTarget> target(TrafficRoute route, int point) {

@@ -50,7 +50,11 @@ final class TrafficExplain extends CallCommand {
             description = "A header of the call; may be repeated.")
     Map<String, String> headers = new LinkedHashMap<>();
 
-    @Option(names = "--host", paramLabel = "HOST", order = 3, description = "The host that is called.")
+    @Option(
+            names = "--host",
+            paramLabel = "HOST",
+            order = 3,
+            description = "The host that is called. Default: the name of the service.")
     String host = "";
 
     @Option(names = "--zone", paramLabel = "ZONE", order = 4, description = "Zone of the caller.")
@@ -153,6 +157,7 @@ final class TrafficExplain extends CallCommand {
                 .field("service", service)
                 .field("version", response.getVersion())
                 .field("route", response.getRoute())
+                .field("proxy_service", response.getProxyService())
                 .array("steps");
         for (TrafficStep step : response.getStepsList()) {
             json.object()

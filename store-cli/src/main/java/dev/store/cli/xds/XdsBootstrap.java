@@ -25,6 +25,8 @@ import picocli.CommandLine.Option;
             "Connections are as secure as those of this command: --ca, --cert and --key, or those of the context."
         })
 final class XdsBootstrap extends CallCommand {
+    private static final String SERVER = "\"server_uri\"";
+
     /** Programs that can be steered. */
     enum Client {
         grpc(XdsClientType.XDS_CLIENT_TYPE_GRPC),
@@ -126,6 +128,13 @@ final class XdsBootstrap extends CallCommand {
             description = "What gray releases of policies may choose it by; may be repeated.")
     Map<String, String> labels = new LinkedHashMap<>();
 
+    @Option(
+            names = "--separate-members",
+            order = 14,
+            description =
+                    "For gRPC: omit the entry that lists all members as one ipv4: target, for old Go and Java clients.")
+    boolean separateMembers;
+
     XdsBootstrap(Context context) {
         super(context);
     }
@@ -151,9 +160,18 @@ final class XdsBootstrap extends CallCommand {
                 .setRefreshMs(Durations.parseMillis("--app-refresh", refresh))
                 .setServes(serves)
                 .putAllLabels(labels)
+                .setSeparateMembers(separateMembers)
                 .setServerName(security.getOrDefault("STORE_SERVER_NAME", ""))
                 .build();
-        context.print(calls.unary(XdsMethods.bootstrap(), request).getText());
+        String file = calls.unary(XdsMethods.bootstrap(), request).getText();
+        context.print(file);
+        if (file.indexOf(SERVER) != file.lastIndexOf(SERVER)) {
+            context.err()
+                    .println("note: with this file, "
+                            + (file.contains("\"ipv4:") ? "Go and Java applications" : "applications")
+                            + " get no updates while the member that they connected to is down. To let them fail over, pass one DNS name"
+                            + " or load balancer for all members: --member NAME:PORT.");
+        }
         if (request.getCertFile().isEmpty()
                 && !security.getOrDefault("STORE_TOKEN", "").isEmpty()) {
             context.err()

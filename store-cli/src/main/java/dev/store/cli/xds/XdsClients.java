@@ -68,7 +68,7 @@ final class XdsClients extends CallCommand {
     private static String state(XdsClient client) {
         String refusals = client.getKindsList().stream()
                 .filter(kind -> !kind.getRefusal().isEmpty())
-                .map(kind -> kind.getKind() + " refused: " + kind.getRefusal())
+                .map(kind -> kind.getKind() + " refused: " + culprits(kind) + kind.getRefusal())
                 .collect(Collectors.joining("; "));
         if (!refusals.isEmpty()) {
             return refusals;
@@ -76,6 +76,10 @@ final class XdsClients extends CallCommand {
         boolean waits = client.getKindsList().stream()
                 .anyMatch(kind -> kind.getAcknowledgedRevision() < kind.getSentRevision());
         return waits ? "sent" : "in step";
+    }
+
+    private static String culprits(XdsClientKind kind) {
+        return kind.getRejectedCount() == 0 ? "" : String.join(" and ", kind.getRejectedList()) + ": ";
     }
 
     private static void kinds(Json json, XdsClient client) {
@@ -88,7 +92,9 @@ final class XdsClients extends CallCommand {
                     .field("acknowledged_revision", kind.getAcknowledgedRevision())
                     .field("refusal", kind.getRefusal())
                     .field("refused_at_ms", kind.getRefusedAtMs())
-                    .endObject();
+                    .array("rejected");
+            kind.getRejectedList().forEach(json::element);
+            json.endArray().endObject();
         }
         json.endArray();
     }

@@ -25,7 +25,7 @@ final class XdsDump extends CallCommand {
             names = "--kind",
             paramLabel = "KIND",
             order = 1,
-            description = "Only secrets, clusters, endpoints, listeners or routes.")
+            description = "Only secrets, clusters, endpoints, listeners, filters or routes.")
     String kind = "";
 
     XdsDump(Context context) {

@@ -29,7 +29,7 @@ public final class ConfigFace implements Face {
 
     /** Reads contents as all of this face does. */
     public static ContentTrees trees() {
-        return (group, name, type, content) -> Content.tree(new EntryName("", group, name), type, content);
+        return (group, name, type, content) -> Content.writtenTree(new EntryName("", group, name), type, content);
     }
 
     @Override
@@ -47,7 +47,7 @@ public final class ConfigFace implements Face {
                 headers,
                 core.reads().pool(),
                 new Mutations(records),
-                new Judge(view, rules),
+                new Judge(view, rules, core.gate()),
                 new Ages(view, core.reads(), System::currentTimeMillis),
                 core.gate());
         ReceiptSurvey survey =

@@ -60,6 +60,18 @@ final class Content {
         }
     }
 
+    /** As {@link #tree}, but YAML's numbers and booleans keep the text that was written. */
+    static @Nullable JsonNode writtenTree(EntryName entry, ConfigType type, ByteString content) {
+        JsonNode tree = tree(entry, type, content);
+        try {
+            return tree == null || type != ConfigType.CONFIG_TYPE_YAML
+                    ? tree
+                    : YamlContent.parseAsWritten(withoutMark(utf8(content)));
+        } catch (Malformed e) {
+            throw malformed(entry, type, e);
+        }
+    }
+
     /** Refuses a tree that aliases make too large; in the other formats nothing stands for more than is written. */
     private static @Nullable JsonNode bounded(@Nullable JsonNode tree, ConfigType type) throws Malformed {
         if (tree != null && type == ConfigType.CONFIG_TYPE_YAML && !JsonContent.fits(tree, Limits.CONFIG_TREE_BYTES)) {

@@ -6,6 +6,9 @@ import dev.store.api.v1.ConfigOutcome;
 import dev.store.api.v1.ConfigPublishResponse;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
+import dev.store.server.records.RecordCommand;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** A publication that is only tried: every check is made, and the answer says what would change. */
@@ -31,20 +34,24 @@ final class DryRun {
                 ConfigPublishResponse.Builder response = ConfigPublishResponse.newBuilder()
                         .setHeader(parts.headers().at(stored.revision()));
                 int left = Limits.RESULT_BYTES;
+                Map<EntryName, ConfigEntry> versions = new LinkedHashMap<>();
                 for (Release.Item item : order.drafts()) {
-                    ConfigOutcome outcome = outcome(stored, item, left);
+                    ConfigOutcome outcome = outcome(stored, item, left, versions);
                     left -= outcome.getDiffBytes().size();
                     response.addOutcomes(outcome);
                 }
+                release.checkTogether(versions, RecordCommand.by(order.by()), revision);
                 return response.build();
             });
         });
     }
 
-    /** What a draft would do, with the difference where it has no more than so many bytes. */
-    private ConfigOutcome outcome(Stored stored, Release.Item item, int maxBytes) {
+    /** What a draft would do, with the difference where it has no more than so many bytes. Adds its version to the map. */
+    private ConfigOutcome outcome(
+            Stored stored, Release.Item item, int maxBytes, Map<EntryName, ConfigEntry> versions) {
         EntryState state = parts.view().entry(item.name());
         ConfigEntry next = release.next(item, state);
+        versions.put(item.name(), next);
         long before = state == null ? 0 : state.newestNumber();
         ConfigOutcome.Builder outcome = ConfigOutcome.newBuilder()
                 .setKey(item.name().toKey())

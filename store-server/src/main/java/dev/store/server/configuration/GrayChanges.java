@@ -123,8 +123,10 @@ final class GrayChanges {
                 name,
                 state,
                 request.getDraft().hasExpectedVersion() ? request.getDraft().getExpectedVersion() : null);
-        ConfigEntry next = new Release(parts, order)
-                .version(item, state, order).toBuilder().setGray(true).build();
+        Release release = new Release(parts, order);
+        ConfigEntry next =
+                release.version(item, state, order).toBuilder().setGray(true).build();
+        release.checkTogether(Map.of(name, next), command, revision);
         long newest = state == null ? 0 : state.record().getNewestVersion();
         long firstKept = parts.judge().firstKept(name, state, 1, next.getVersion(), newest);
         command.putReturningPrevious(

@@ -5,15 +5,24 @@ import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigType;
+import dev.store.raft.Caller;
+import dev.store.raft.access.Demand;
+import dev.store.raft.access.NameSpan;
+import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.ConfigPolicyRecord;
+import dev.store.server.edge.Gate;
 import dev.store.server.records.ContentRule;
 import dev.store.server.records.RecordCommand;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -23,10 +32,12 @@ final class Judge {
     private static final int MAX_FORGOTTEN = 100;
 
     private final ConfigView view;
+    private final Gate gate;
     private final Map<String, ContentRule> rules;
 
     /** @param rules for groups whose contents mean something to members */
-    Judge(ConfigView view, List<ContentRule> rules) {
+    Judge(ConfigView view, List<ContentRule> rules, Gate gate) {
+        this.gate = gate;
         this.view = view;
         this.rules = rules.stream().collect(Collectors.toUnmodifiableMap(ContentRule::group, rule -> rule));
     }
@@ -62,6 +73,7 @@ final class Judge {
     /** Whether checking a content may take longer than an event loop should be held up. */
     boolean heavy(EntryName name, ConfigType type, ByteString content) {
         return (type != ConfigType.CONFIG_TYPE_TEXT && content.size() > 8 * 1024)
+                || rules.containsKey(name.group())
                 || view.schema(name) != null
                 || view.schema(name.wholeGroup()) != null;
     }
@@ -77,7 +89,7 @@ final class Judge {
         }
         JsonNode tree = Content.tree(name, type, content);
         if (rule != null) {
-            rule.check(name.name(), tree);
+            rule.check(new ContentRule.Draft(name.name(), type, content));
         }
         if (own == null && group == null) {
             return;
@@ -95,6 +107,36 @@ final class Judge {
                 schema.check(name, tree);
             }
         }
+    }
+
+    /**
+     * Checks the new versions of one publication against the other entries of their groups, where a group's rule relates its entries
+     * to each other. If the result depends on those entries, the command fails when one of them is written first, and the publication
+     * is planned again.
+     *
+     * @param method names the call in the audit log
+     * @param revision the views show at least this revision
+     */
+    void together(
+            Caller caller, String method, Map<EntryName, ConfigEntry> versions, RecordCommand command, long revision) {
+        rules.forEach((group, rule) -> {
+            List<ContentRule.Draft> drafts = new ArrayList<>();
+            versions.forEach((name, next) -> {
+                if (name.group().equals(group)) {
+                    drafts.add(new ContentRule.Draft(name.name(), next.getType(), next.getContent()));
+                }
+            });
+            Consumer<String> requireWrite = other -> gate.require(
+                    caller,
+                    method,
+                    Demand.write(
+                            AccessKind.ACCESS_KIND_CONFIGURATION,
+                            caller.namespace(),
+                            NameSpan.of(group + "/" + other)));
+            if (!drafts.isEmpty() && rule.checkTogether(caller.namespace(), drafts, requireWrite)) {
+                command.whenNonePutAfter(RecordKey.of(RecordKind.CONFIG, group), revision);
+            }
+        });
     }
 
     /** Demands that no schema was attached since a revision that could forbid what was checked. */

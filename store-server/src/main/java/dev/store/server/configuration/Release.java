@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.store.api.v1.ConfigCause;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigOutcome;
 import dev.store.api.v1.ConfigPublishResponse;
 import dev.store.api.v1.ConfigType;
@@ -15,10 +16,12 @@ import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.records.RecordCommand;
+import io.grpc.MethodDescriptor;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -89,9 +92,11 @@ final class Release implements Mutations.Change<ConfigPublishResponse> {
         ConfigPublishResponse.Builder unchanged =
                 ConfigPublishResponse.newBuilder().setHeader(parts.headers().at(revision));
         boolean changes = false;
+        Map<EntryName, ConfigEntry> versions = new LinkedHashMap<>();
         for (Item item : order.drafts) {
             EntryState state = parts.view().entry(item.name);
             ConfigEntry next = next(item, state);
+            versions.put(item.name, next);
             boolean differs = order.force || differs(state, next);
             Judge.demandUnchanged(command, item.name, state);
             if (differs) {
@@ -107,9 +112,21 @@ final class Release implements Mutations.Change<ConfigPublishResponse> {
         if (!changes) {
             return Mutations.Plan.unchanged(unchanged.build());
         }
+        checkTogether(versions, command, revision);
         Judge.demandNoNewSchema(command, order.drafts.stream().map(Item::name).toList(), revision);
         order.drafts.forEach(item -> command.thenRead(item.name.key(RecordKind.CONFIG)));
         return Mutations.Plan.of(command);
+    }
+
+    /** Checks the new versions against the other entries of their groups, and guards the command against changes of those. */
+    void checkTogether(Map<EntryName, ConfigEntry> versions, RecordCommand command, long revision) {
+        MethodDescriptor<?, ?> method =
+                switch (order.cause) {
+                    case CONFIG_CAUSE_GRAY -> ConfigGrpc.getStartGrayMethod();
+                    case CONFIG_CAUSE_ROLLBACK -> ConfigGrpc.getRollbackMethod();
+                    default -> ConfigGrpc.getPublishMethod();
+                };
+        parts.judge().together(order.by, method.getFullMethodName(), versions, command, revision);
     }
 
     private void put(RecordCommand command, EntryName name, @Nullable EntryState state, ConfigEntry next, long young) {

@@ -42,12 +42,21 @@ final class YamlContent {
 
     /** Each document as a tree. */
     static List<JsonNode> documents(String text) throws Content.Malformed {
+        return documents(text, false);
+    }
+
+    /** The first document, with numbers and booleans as {@link dev.store.server.records.WrittenScalar}s. */
+    static JsonNode parseAsWritten(String text) throws Content.Malformed {
+        return documents(text, true).stream().findFirst().orElse(NullNode.getInstance());
+    }
+
+    private static List<JsonNode> documents(String text, boolean asWritten) throws Content.Malformed {
         try {
             countEvents(text);
             List<JsonNode> documents = new ArrayList<>();
             TreeSize size = new TreeSize();
             for (Node document : new Compose(SETTINGS).composeAllFromString(text)) {
-                documents.add(new YamlTree(size).of(document));
+                documents.add(new YamlTree(size, asWritten).of(document));
             }
             return documents;
         } catch (MarkedYamlEngineException e) {

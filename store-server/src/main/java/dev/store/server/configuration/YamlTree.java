@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
+import dev.store.server.records.WrittenScalar;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -29,10 +30,12 @@ final class YamlTree {
     private static final Pattern BLANKS = Pattern.compile("\\s+");
 
     private final TreeSize size;
+    private final boolean asWritten;
     private int keyBytes;
 
     /** Counts into a size that several documents may share. */
-    YamlTree(TreeSize size) {
+    YamlTree(TreeSize size, boolean asWritten) {
+        this.asWritten = asWritten;
         this.size = size;
     }
 
@@ -54,7 +57,10 @@ final class YamlTree {
             }
             return array;
         }
-        return scalar((ScalarNode) node);
+        JsonNode value = scalar((ScalarNode) node);
+        return asWritten && (value.isNumber() || value.isBoolean())
+                ? new WrittenScalar(((ScalarNode) node).getValue(), value)
+                : value;
     }
 
     private static JsonNode scalar(ScalarNode node) {

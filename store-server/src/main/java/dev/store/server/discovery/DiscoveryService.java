@@ -42,6 +42,7 @@ import dev.store.server.edge.ReadFilter;
 import dev.store.server.edge.Rule;
 import dev.store.server.edge.ServiceMethods;
 import dev.store.server.quotas.Quotas;
+import dev.store.server.records.HostAddress;
 import io.grpc.ServerServiceDefinition;
 import java.util.ArrayList;
 import java.util.List;
@@ -155,6 +156,7 @@ final class DiscoveryService {
     private CompletableFuture<RegisterResponse> register(Caller caller, RegisterRequest request) {
         Instance instance = request.getInstance();
         InstanceRequests.instance(instance);
+        requireUsableAddress(caller, instance);
         InstanceRequests.registration("registration", request.getRegistration());
         InstanceRequests.between("replaces", request.getReplacesCount(), 0, REPLACES_MAX);
         request.getReplacesList().forEach(ref -> InstanceRequests.ref("replaces", ref));
@@ -167,6 +169,23 @@ final class DiscoveryService {
                         .setTtlMs(instance.getTtlMs())
                         .setReplacedAddress(replaced)
                         .build());
+    }
+
+    /**
+     * Refuses an address that no proxy can call. Consul and Eureka accept such addresses, and so did older versions, whose instances can
+     * be registered again. Proxies are not sent those instances.
+     */
+    private void requireUsableAddress(Caller caller, Instance instance) {
+        if (!caller.via().equals(Caller.STORE) || HostAddress.isUsable(instance.getAddress())) {
+            return;
+        }
+        LiveInstance before = registry.view().find(caller.namespace(), InstanceKey.of(instance));
+        if (before == null || !before.instance().getAddress().equals(instance.getAddress())) {
+            throw InstanceRequests.invalid(
+                    "instance.address",
+                    InstanceRequests.shown(instance.getAddress()),
+                    "a host name or an IP address, without a port, a link-local zone or leading zeros");
+        }
     }
 
     /** Empty if it is the same, and for a caller who may register but not see what is registered. */

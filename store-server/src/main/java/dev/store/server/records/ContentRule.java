@@ -1,8 +1,10 @@
 package dev.store.server.records;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
 import dev.store.api.error.StoreException;
-import org.jspecify.annotations.Nullable;
+import dev.store.api.v1.ConfigType;
+import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * What the contents of one group of configuration must say, for they have a meaning to members themselves. Holds for whatever is
@@ -13,11 +15,25 @@ public interface ContentRule {
     String group();
 
     /**
-     * Refuses a content.
+     * The content that is to be published for an entry.
      *
-     * @param name name of its entry in the group
-     * @param tree the content; null if it has no such shape, as text and several documents of YAML
+     * @param name of the entry in the group
+     */
+    record Draft(String name, ConfigType type, ByteString content) {}
+
+    /**
+     * Checks one content by itself.
+     *
      * @throws StoreException with SCHEMA_VIOLATED if it must not be published
      */
-    void check(String name, @Nullable JsonNode tree);
+    void check(Draft draft);
+
+    /**
+     * Checks the contents of one publication against each other and against the other entries of the group.
+     *
+     * @param requireWrite fails unless the caller may write the named entry of the group
+     * @return whether the result depends on other entries, so that the publication must be checked again if the group changes first
+     * @throws StoreException if the contents must not be published
+     */
+    boolean checkTogether(String namespace, List<Draft> drafts, Consumer<String> requireWrite);
 }

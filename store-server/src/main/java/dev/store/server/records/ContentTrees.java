@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface ContentTrees {
     /**
-     * The content as a tree, in which numbers show as they were written; null if it has no such shape.
+     * The content as a tree, in which YAML's numbers and booleans are {@link WrittenScalar}s; null if it has no such shape.
      *
      * @param group group of its entry, for messages
      * @param name name of its entry, for messages

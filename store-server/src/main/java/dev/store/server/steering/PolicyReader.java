@@ -9,10 +9,12 @@ import dev.store.api.text.TimeText;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficSubset;
 import dev.store.api.v1.TrafficValueMatch;
+import dev.store.server.records.WrittenScalar;
 import dev.store.server.settings.Suggestion;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -29,9 +31,15 @@ final class PolicyReader {
     private static final Map<String, String> OTHER_NAMES = Map.of("leastresponsetime", "peakewma", "strict", "mutual");
 
     private final Problems problems;
+    private final Set<String> zeros = new LinkedHashSet<>();
 
     PolicyReader(Problems problems) {
         this.problems = problems;
+    }
+
+    /** The positions of the fields that were written as 0, which the message cannot tell from absent ones. */
+    Set<String> zeros() {
+        return zeros;
     }
 
     TrafficPolicy read(JsonNode tree) {
@@ -83,6 +91,9 @@ final class PolicyReader {
             }
         } else {
             Object scalar = scalar(path, value, field);
+            if (scalar instanceof Number number && number.longValue() == 0) {
+                zeros.add(path);
+            }
             if (scalar != null) {
                 target.setField(descriptor, scalar);
             }
@@ -169,13 +180,14 @@ final class PolicyReader {
         }
     }
 
-    private @Nullable Object scalar(String path, JsonNode value, PolicyFields.Field field) {
+    private @Nullable Object scalar(String path, JsonNode written, PolicyFields.Field field) {
+        JsonNode value = WrittenScalar.typed(written);
         if (!value.isValueNode() || value.isNull()) {
             problems.add(path, shown(value) + " (expected: one value)");
             return null;
         }
         return switch (field.descriptor().getJavaType()) {
-            case STRING -> text(path, value);
+            case STRING -> text(path, written);
             case BOOLEAN -> {
                 if (!value.isBoolean()) {
                     problems.add(path, shown(value) + " (expected: true or false)");

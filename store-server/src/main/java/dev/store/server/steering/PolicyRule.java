@@ -7,23 +7,27 @@ import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRetry;
 import dev.store.api.v1.TrafficRoute;
 import dev.store.api.v1.TrafficRules;
-import dev.store.server.records.ContentRule;
 import dev.store.server.records.ContentTrees;
 import io.grpc.Status;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The policies of services are entries of configuration; what is published there must be one. */
-public final class PolicyRule implements ContentRule {
+/** Reads traffic policies from the configuration entries that hold them. */
+public final class PolicyRule {
     /** Group of the entries, each named as its service. */
     public static final String GROUP = "store.traffic";
 
     private static final Set<String> STATUSES = Arrays.stream(Status.Code.values())
             .map(code -> code.name().toLowerCase(Locale.ROOT))
             .collect(Collectors.toSet());
+
+    private static final Pattern ZERO_IS_DEFAULT = Pattern.compile(
+            "(retry\\.(budgetPercent|backoff|maxBackoff)|rateLimit\\.(per|burst)|ejection\\.(afterFailures|time)|breaker\\..*)$");
 
     private final ContentTrees trees;
 
@@ -32,32 +36,37 @@ public final class PolicyRule implements ContentRule {
         this.trees = trees;
     }
 
-    @Override
-    public String group() {
-        return GROUP;
-    }
-
-    @Override
-    public void check(String name, @Nullable JsonNode tree) {
-        read(name, tree);
+    /**
+     * The policy in a YAML or JSON text. It is checked only as far as every version has checked stored policies.
+     *
+     * @throws dev.store.api.error.StoreException if the text is not a policy
+     */
+    public TrafficPolicy read(String service, ConfigType type, ByteString content) {
+        return read(service, trees.tree(GROUP, service, type, content), note -> {});
     }
 
     /**
-     * The policy that a text in YAML or JSON says for a service.
+     * The policy in a text that is about to be published.
      *
-     * @throws dev.store.api.error.StoreException if it says none
+     * @param notes receives warnings about values that do not mean what they seem to
+     * @throws dev.store.api.error.StoreException if the text must not be published
      */
-    public TrafficPolicy read(String service, ConfigType type, ByteString content) {
-        return read(service, trees.tree(GROUP, service, type, content));
+    public TrafficPolicy readDraft(String service, ConfigType type, ByteString content, Consumer<String> notes) {
+        TrafficPolicy policy = read(service, trees.tree(GROUP, service, type, content), notes);
+        Problems problems = new Problems();
+        PublicationCheck.run(policy, problems);
+        problems.refuse(service);
+        return policy;
     }
 
-    private static TrafficPolicy read(String service, @Nullable JsonNode tree) {
+    private static TrafficPolicy read(String service, @Nullable JsonNode tree, Consumer<String> notes) {
         Problems problems = new Problems();
+        PolicyReader reader = new PolicyReader(problems);
         TrafficPolicy policy = TrafficPolicy.getDefaultInstance();
         if (tree == null) {
             problems.add("", "text, or several documents (expected: one document of YAML or JSON)");
         } else {
-            policy = new PolicyReader(problems).read(tree);
+            policy = reader.read(tree);
             if (!policy.getService().isEmpty() && !policy.getService().equals(service)) {
                 problems.add("service", policy.getService() + " (expected: " + service + ", as its entry is named)");
             }
@@ -67,7 +76,23 @@ public final class PolicyRule implements ContentRule {
             }
         }
         problems.refuse(service);
-        return policy;
+        reader.zeros().stream()
+                .filter(ZERO_IS_DEFAULT.asPredicate())
+                .forEach(position -> notes.accept(position + ": 0 selects the default, as if the field were absent"));
+        return withoutDisabled(policy.toBuilder(), reader.zeros());
+    }
+
+    /** Turns off a mirror or an ejection of 0 percent. In the message, 0 would select the default. */
+    private static TrafficPolicy withoutDisabled(TrafficPolicy.Builder policy, Set<String> zeros) {
+        for (int i = 0; i < policy.getRoutesCount(); i++) {
+            if (zeros.contains("routes[" + i + "].mirror.percent")) {
+                policy.getRoutesBuilder(i).clearMirror();
+            }
+        }
+        if (zeros.contains("ejection.maxPercent")) {
+            policy.getEjectionBuilder().setAfterFailures(-1);
+        }
+        return policy.build();
     }
 
     private static TrafficPolicy inOneSpelling(TrafficPolicy.Builder policy) {

@@ -1,6 +1,7 @@
 package dev.store.server.steering;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.TrafficVersion;
 import dev.store.raft.keyspace.KeyRecord;
@@ -13,6 +14,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -20,6 +22,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** All policies in memory, read from the entries of their group. */
@@ -165,8 +169,27 @@ public final class PolicyView implements RecordView, TrafficPolicies {
                 });
         written.forEach((place, records) -> show(shown, place, records));
         memory.holds(heldBytes);
-        written.keySet()
+        withDependents(written.keySet())
                 .forEach(place -> listeners.forEach(listener -> listener.changed(place.namespace, place.service)));
+    }
+
+    /** Adds the services whose {@linkplain ResolvedPolicy resolved policies} include one of the changed ones. */
+    private Set<Place> withDependents(Set<Place> changed) {
+        Set<Place> all = new HashSet<>(changed);
+        for (String namespace : changed.stream().map(Place::namespace).collect(Collectors.toSet())) {
+            boolean grown = true;
+            for (int depth = 0; grown && depth < Limits.TRAFFIC_MERGED_DEPTH; depth++) {
+                grown = all.addAll(Stream.concat(
+                                policies(namespace).values().stream(),
+                                grays(namespace).values().stream().map(GrayPolicy::version))
+                        .map(TrafficVersion::getPolicy)
+                        .filter(policy -> ResolvedPolicy.leadsTo(policy)
+                                .anyMatch(target -> all.contains(new Place(namespace, target))))
+                        .map(policy -> new Place(namespace, policy.getService()))
+                        .toList());
+            }
+        }
+        return all;
     }
 
     private void show(Map<String, Policies> all, Place place, PolicyRecords records) {

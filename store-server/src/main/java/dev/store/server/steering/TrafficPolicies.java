@@ -32,7 +32,7 @@ public interface TrafficPolicies {
 
     /** Is told, on the thread that feeds the views, what has changed; must only hand over. */
     interface Listener {
-        /** A policy was published or deleted, or its gray release has changed; the views show it. */
+        /** The policy of the service, or of a service that it leads to, has changed. The views show the change. */
         void changed(String namespace, String service);
 
         /** Anything may have changed. */

@@ -2,9 +2,7 @@ package dev.store.server.traffic;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.traffic.RouteMatching;
-import dev.store.api.traffic.RouteRules;
 import dev.store.api.traffic.TrafficCall;
-import dev.store.api.traffic.TrafficShares;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.Encryption;
@@ -15,7 +13,6 @@ import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRoute;
 import dev.store.api.v1.TrafficRules;
 import dev.store.api.v1.TrafficStep;
-import dev.store.api.v1.TrafficTarget;
 import dev.store.api.v1.TrafficVersion;
 import dev.store.raft.Caller;
 import dev.store.raft.access.Demand;
@@ -24,14 +21,23 @@ import dev.store.server.edge.Gate;
 import dev.store.server.edge.ReadFilter;
 import dev.store.server.gray.Instance;
 import dev.store.server.records.KnownServices;
+import dev.store.server.steering.FlatRoute;
 import dev.store.server.steering.GrayPolicy;
+import dev.store.server.steering.HostTable;
+import dev.store.server.steering.PolicyNotes;
 import dev.store.server.steering.PolicyRule;
+import dev.store.server.steering.ResolvedPolicy;
 import dev.store.server.steering.TrafficPolicies;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Says where a call would go, and why. */
@@ -66,6 +72,11 @@ final class Explainer {
             return request.getHost();
         }
 
+        /** The {@code Host} header that a proxy would get. */
+        String authority() {
+            return host().isEmpty() ? Objects.requireNonNullElse(header("host"), request.getService()) : host();
+        }
+
         @Override
         public @Nullable String header(String name) {
             return request.getHeadersMap().entrySet().stream()
@@ -76,58 +87,111 @@ final class Explainer {
         }
     }
 
+    /** Tells which services a caller may read. */
+    Predicate<String> readableServices(Caller caller, String method) {
+        ReadFilter filter = gate.filter(caller, method);
+        return service ->
+                filter.allows(Demand.read(AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameSpan.of(service)));
+    }
+
     TrafficExplainResponse.Builder explain(Caller caller, TrafficExplainRequest request) {
         TrafficExplainResponse.Builder answer = TrafficExplainResponse.newBuilder();
         Set<String> notes = new LinkedHashSet<>();
         TrafficPolicy policy = policy(caller, request, answer, notes);
-        ReadFilter filter = gate.filter(caller, TrafficGrpc.getExplainMethod().getFullMethodName());
+        Predicate<String> isReadable =
+                readableServices(caller, TrafficGrpc.getExplainMethod().getFullMethodName());
+        Instance client = Instance.calling(request.getCaller(), "");
+        Function<String, @Nullable TrafficPolicy> lookup = service -> {
+            TrafficVersion version = policies.policyFor(client, caller.namespace(), service);
+            return service.equals(policy.getService()) ? policy : version == null ? null : version.getPolicy();
+        };
+        ResolvedPolicy resolved =
+                new ResolvedPolicy(policy, other -> isReadable.test(other) ? lookup.apply(other) : null);
         Destinations destinations = new Destinations(
+                resolved,
                 policy,
                 request.getZone(),
-                service -> filter.allows(
-                                Demand.read(AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameSpan.of(service)))
+                service -> isReadable.test(service)
                         ? Destinations.Seen.of(services.service(caller.namespace(), service))
                         : Destinations.Seen.HIDDEN);
         if (policy.hasTls()) {
             notes.add(encryption(policy));
         }
+        notes.addAll(PolicyNotes.of(policy));
+        notes.addAll(resolved.notes());
         if (request.getPath().isEmpty()) {
             destinations.notesOfAll(notes);
             return answer.addAllNotes(notes);
         }
-        List<TrafficStep> steps = new RouteMatching(policy).steps(new Asked(request));
-        TrafficRoute route = null;
+        Asked call = new Asked(request);
+        route(policy, resolved, call, destinations, answer, notes);
+        String reached = hosts(caller.namespace(), policy.getService(), lookup)
+                .find(call.authority(), request.getPath().split("\\?", 2)[0]);
+        if (policy.getService().equals(reached)) {
+            answer.setProxyService(reached);
+        } else if (reached == null) {
+            notes.add("proxies answer 404: no policy lists the host " + call.authority() + " for this path");
+        } else {
+            answer.setProxyService(isReadable.test(reached) ? reached : "");
+            notes.add("proxies route this host and path to "
+                    + (isReadable.test(reached) ? "the service " + reached : "another service"));
+        }
+        return answer.addAllNotes(notes);
+    }
+
+    private static void route(
+            TrafficPolicy policy,
+            ResolvedPolicy resolved,
+            Asked call,
+            Destinations destinations,
+            TrafficExplainResponse.Builder answer,
+            Set<String> notes) {
+        List<TrafficStep> steps = new RouteMatching(policy).steps(call);
+        answer.addAllSteps(steps);
         if (!steps.isEmpty() && steps.get(steps.size() - 1).getMatched()) {
-            route = policy.getRoutes(steps.size() - 1);
             answer.setRoute(steps.get(steps.size() - 1).getRoute());
         } else if (policy.getRoutesCount() > 0) {
             notes.add("no route matches: the call goes to all instances of " + policy.getService());
         }
-        if (route == null || !route.hasRedirect()) {
-            List<TrafficTarget> targets = route == null || route.getTargetsCount() == 0
-                    ? List.of(TrafficTarget.getDefaultInstance())
-                    : route.getTargetsList();
-            for (TrafficTarget target : targets) {
-                int weight = route == null || route.getTargetsCount() == 0
-                        ? TrafficShares.WHOLE
-                        : TrafficShares.weight(route, target);
-                answer.addDestinations(destinations.of(target, weight, notes));
-            }
+        // The last step is the route that decides, because the last of the resolved routes matches every call.
+        FlatRoute route = resolved.routes()
+                .get(new RouteMatching(resolved.asPolicy()).steps(call).size() - 1);
+        route.followed().forEach(followed -> notes.add("the call continues with " + followed));
+        if (!route.action().hasRedirect()) {
+            route.action().getTargetsList().forEach(target -> answer.addDestinations(destinations.of(target, notes)));
         }
-        TrafficRules rules = RouteRules.of(policy, route);
+        TrafficRules rules = route.action().getRules();
+        answer.setRules(rules);
         notesOf(route, notes);
         if (rules.hasRateLimit() || rules.hasFault()) {
             notes.add("rateLimit and fault: not by the Java client");
         }
-        return answer.addAllSteps(steps).setRules(rules).addAllNotes(notes);
+    }
+
+    /** The hosts of a proxy that routes to the whole namespace. */
+    private HostTable hosts(String namespace, String asked, Function<String, @Nullable TrafficPolicy> lookup) {
+        Set<String> names = new TreeSet<>(services.names(namespace));
+        names.addAll(policies.policies(namespace).keySet());
+        names.add(asked);
+        return new HostTable(names.stream()
+                .map(name -> new HostTable.Entry(
+                        name,
+                        namespace,
+                        List.of(name),
+                        services.names(namespace).contains(name),
+                        Objects.requireNonNullElse(lookup.apply(name), TrafficPolicy.getDefaultInstance())))
+                .toList());
     }
 
     private TrafficPolicy policy(
             Caller caller, TrafficExplainRequest request, TrafficExplainResponse.Builder answer, Set<String> notes) {
         if (!request.getPolicy().isEmpty()) {
             // JSON is YAML too.
-            return rule.read(
-                    request.getService(), ConfigType.CONFIG_TYPE_YAML, ByteString.copyFromUtf8(request.getPolicy()));
+            return rule.readDraft(
+                    request.getService(),
+                    ConfigType.CONFIG_TYPE_YAML,
+                    ByteString.copyFromUtf8(request.getPolicy()),
+                    notes::add);
         }
         TrafficVersion version =
                 policies.policyFor(Instance.calling(request.getCaller(), ""), caller.namespace(), request.getService());
@@ -156,23 +220,24 @@ final class Explainer {
     }
 
     /** What only proxies do is said, so that nobody waits for it elsewhere. */
-    private static void notesOf(@Nullable TrafficRoute route, Set<String> notes) {
-        if (route == null) {
-            return;
-        }
+    private static void notesOf(FlatRoute flat, Set<String> notes) {
+        TrafficRoute route = flat.action();
         if (route.hasRedirect()) {
             notes.add("the caller is redirected: only by proxies");
         }
         if (route.hasMirror()) {
             notes.add("a copy goes to "
                     + Destinations.name(
-                            route.getMirror().getService(), route.getMirror().getSubset())
+                            route.getMirror().getService(),
+                            FlatRoute.subsetName(route.getMirror().getSubset()))
                     + ": only by proxies");
         }
-        String changes = java.util.stream.Stream.of(
-                        route.hasRewrite() ? "rewrite" : "",
-                        route.hasRequestHeaders() ? "requestHeaders" : "",
-                        route.hasResponseHeaders() ? "responseHeaders" : "")
+        boolean rewrites = !route.hasRedirect()
+                && (!flat.change().isNone() || !route.getRewrite().getHost().isEmpty());
+        String changes = Stream.of(
+                        rewrites ? "rewrite" : "",
+                        route.getRequestHeaders().getSerializedSize() > 0 ? "requestHeaders" : "",
+                        route.getResponseHeaders().getSerializedSize() > 0 ? "responseHeaders" : "")
                 .filter(name -> !name.isEmpty())
                 .collect(Collectors.joining(", "));
         if (!changes.isEmpty()) {

@@ -6,14 +6,18 @@ import dev.store.api.v1.TrafficVersion;
 import dev.store.api.v1.TrafficWatchResponse;
 import dev.store.server.edge.AnswerStream;
 import dev.store.server.gray.Instance;
+import dev.store.server.steering.ResolvedPolicy;
 import dev.store.server.steering.TrafficPolicies;
 import io.grpc.stub.ServerCallStreamObserver;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,10 +31,12 @@ final class PolicyWatch extends AnswerStream<TrafficWatchResponse> {
      *
      * @param services empty means all
      * @param caller for gray releases
+     * @param isReadable whether the caller may read a service, and with it the routes of that service
      */
-    record Wanted(String namespace, Set<String> services, Instance caller) {}
+    record Wanted(String namespace, Set<String> services, Instance caller, Predicate<String> isReadable) {}
 
-    private record Sent(long version, long revision) {}
+    /** @param followed the revisions of the other policies that were merged in */
+    private record Sent(long version, long revision, List<Long> followed) {}
 
     private final Wanted wanted;
     private final TrafficPolicies policies;
@@ -141,7 +147,21 @@ final class PolicyWatch extends AnswerStream<TrafficWatchResponse> {
                             .setDeleted(true)
                             .build();
         }
-        Sent after = new Sent(now.getVersion(), now.getRevision());
-        return after.equals(sent.put(service, after)) ? null : now;
+        List<Long> followed = new ArrayList<>();
+        ResolvedPolicy resolved = new ResolvedPolicy(now.getPolicy(), other -> {
+            TrafficVersion version = policies.policyFor(wanted.caller(), wanted.namespace(), other);
+            if (version == null || !wanted.isReadable().test(other)) {
+                return null;
+            }
+            followed.add(version.getRevision());
+            return version.getPolicy();
+        });
+        Sent after = new Sent(now.getVersion(), now.getRevision(), List.copyOf(followed));
+        if (after.equals(sent.put(service, after))) {
+            return null;
+        }
+        return followed.isEmpty()
+                ? now
+                : now.toBuilder().setResolved(resolved.asPolicy()).build();
     }
 }

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 /** All watches of policies of this member. A change costs those nothing who have not named its service. */
 final class PolicyWatches implements TrafficPolicies.Listener {
@@ -81,6 +82,7 @@ final class PolicyWatches implements TrafficPolicies.Listener {
             String namespace,
             List<String> services,
             Instance caller,
+            Predicate<String> isReadable,
             ServerCallStreamObserver<TrafficWatchResponse> call,
             Records records,
             Headers headers) {
@@ -101,7 +103,7 @@ final class PolicyWatches implements TrafficPolicies.Listener {
         PolicyWatch watch = new PolicyWatch(
                 call,
                 executor,
-                new PolicyWatch.Wanted(namespace, names, caller),
+                new PolicyWatch.Wanted(namespace, names, caller, isReadable),
                 policies,
                 () -> headers.at(records.reached()));
         List<Place> places = names.isEmpty()

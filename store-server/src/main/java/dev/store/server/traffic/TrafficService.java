@@ -85,7 +85,15 @@ final class TrafficService {
                             ? Instance.calling(request.getCaller(), caller.address())
                             : Instance.NOBODY;
                     quotas.countCallAsWatch(caller.namespace());
-                    watches.open(caller.namespace(), request.getServicesList(), follower, call, records, headers);
+                    watches.open(
+                            caller.namespace(),
+                            request.getServicesList(),
+                            follower,
+                            explainer.readableServices(
+                                    caller, TrafficGrpc.getWatchMethod().getFullMethodName()),
+                            call,
+                            records,
+                            headers);
                 })
                 .bound();
     }

@@ -11,10 +11,13 @@ import dev.store.api.v1.XdsBootstrapRequest;
 import dev.store.api.v1.XdsClientType;
 import dev.store.raft.ReplicaInfo.MemberAddress;
 import dev.store.server.gray.Instance;
+import dev.store.server.records.HostAddress;
 import dev.store.server.settings.Endpoint;
+import io.netty.util.NetUtil;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** The file that a client begins with: where the members are, how they are approached, and what the client is. */
 final class Bootstrap {
@@ -95,10 +98,11 @@ final class Bootstrap {
     /** Where a proxy listens; empty for the usual place. */
     static Endpoint listen(String text) {
         Endpoint listen = endpoint("listen", text.isEmpty() ? LISTEN : text);
-        if (!HostAddresses.isLiteral(listen.host())) {
+        String address = HostAddress.canonicalIp(listen.host());
+        if (address == null) {
             throw XdsService.invalid("listen", "\"" + text + "\"", "an IP address with a port, such as " + LISTEN);
         }
-        return listen;
+        return new Endpoint(address, listen.port());
     }
 
     private static Endpoint endpoint(String field, String text) {
@@ -140,8 +144,8 @@ final class Bootstrap {
     private ObjectNode grpc() {
         ObjectNode file = JSON.createObjectNode();
         ArrayNode servers = file.putArray("xds_servers");
-        for (Endpoint member : members) {
-            ObjectNode server = servers.addObject().put("server_uri", member.toString());
+        for (String uri : serverUris()) {
+            ObjectNode server = servers.addObject().put("server_uri", uri);
             credentials(server.putArray("channel_creds").addObject());
             server.putArray("server_features").add("xds_v3");
         }
@@ -157,6 +161,23 @@ final class Bootstrap {
                     ResourceName.SERVER + namespace + "/" + request.getServes() + "/%s");
         }
         return file;
+    }
+
+    /**
+     * gRPC moves to the next server of the file only while it lacks a resource (gRFC A71), so a running client would wait for its dead
+     * member. Among the addresses of one server it does reconnect, which is why all members come first as one {@code ipv4:} target.
+     * Go and Java do not know that scheme, and fall back to the separate entries. Under TLS the target would be taken for the name
+     * in the certificate.
+     */
+    private List<String> serverUris() {
+        List<String> uris = members.stream().map(Endpoint::toString).collect(Collectors.toCollection(ArrayList::new));
+        if (uris.size() > 1
+                && !request.getSeparateMembers()
+                && request.getCaFile().isEmpty()
+                && members.stream().allMatch(member -> NetUtil.isValidIpV4Address(member.host()))) {
+            uris.add(0, "ipv4:" + String.join(",", uris));
+        }
+        return uris;
     }
 
     private void certificates(ObjectNode provider) {

@@ -1,13 +1,22 @@
 package dev.store.server.xds;
 
 import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.Port;
+import dev.store.server.records.KnownService;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The port of an instance that a client calls. */
 final class CalledPort {
+    /** Stands for the gRPC port of each instance. No port can have this name. */
+    static final String GRPC = "+grpc";
+
+    private static final Set<String> HTTP2 = Set.of("grpc", "grpcs", "http2", "h2", "h2c");
+    private static final Set<String> HTTP1 = Set.of("http", "https");
+
     private CalledPort() {}
 
     /**
@@ -18,8 +27,30 @@ final class CalledPort {
      * @return null if there is no such port
      */
     static @Nullable Port of(Instance instance, String name, Viewer viewer, boolean encrypted) {
+        if (!name.equals(GRPC)) {
+            return find(instance, name, !viewer.isProxy(), encrypted);
+        }
+        Port port = find(instance, "", true, encrypted);
+        return port == null || HTTP1.contains(port.getProtocol()) ? null : port;
+    }
+
+    /** Whether a proxy must send the gRPC calls of a service to another port than its other requests. */
+    static boolean hasSeparateGrpcPort(@Nullable KnownService service) {
+        return service != null
+                && service.instances().stream()
+                        .map(InstanceState::getInstance)
+                        .filter(instance -> instance.getPortsCount() > 1)
+                        .anyMatch(instance -> differs(instance, false) || differs(instance, true));
+    }
+
+    private static boolean differs(Instance instance, boolean encrypted) {
+        Port grpc = find(instance, "", true, encrypted);
+        return grpc != null && kind(grpc).startsWith("grpc") && !grpc.equals(find(instance, "", false, encrypted));
+    }
+
+    private static @Nullable Port find(Instance instance, String name, boolean grpc, boolean encrypted) {
         Predicate<Port> secured = port -> isEncrypted(port) == encrypted;
-        Predicate<Port> spoken = port -> isSpoken(kind(port), viewer);
+        Predicate<Port> spoken = port -> !grpc || kind(port).startsWith("grpc");
         // A port of which nothing is said may be the right one; one that takes only TLS never is for a plain call.
         List<Predicate<Port>> wishes = List.of(secured.and(spoken), encrypted ? spoken : secured, port -> true);
         for (Predicate<Port> wish : wishes) {
@@ -32,8 +63,8 @@ final class CalledPort {
         return null;
     }
 
-    private static boolean isSpoken(String protocol, Viewer viewer) {
-        return viewer.isProxy() || protocol.startsWith("grpc");
+    static boolean isHttp2(Port port) {
+        return HTTP2.contains(kind(port));
     }
 
     /** Whether whoever registered a port says that it takes nothing but TLS. */

@@ -3,23 +3,25 @@ package dev.store.server.xds;
 import com.google.protobuf.Any;
 import com.google.protobuf.UInt32Value;
 import com.google.protobuf.util.Durations;
+import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.OutlierPolicy;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.TrafficBreaker;
 import dev.store.server.records.KnownService;
 import dev.store.server.xds.v3.CircuitBreakers;
 import dev.store.server.xds.v3.Cluster;
+import dev.store.server.xds.v3.Http1ProtocolOptions;
 import dev.store.server.xds.v3.Http2ProtocolOptions;
 import dev.store.server.xds.v3.HttpProtocolOptions;
 import dev.store.server.xds.v3.OutlierDetection;
 import dev.store.server.xds.v3.Percent;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Clusters: how the instances of a service, or of a subset, are called. */
 final class ClusterForm {
     private static final String HTTP = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions";
-    private static final Set<String> HTTP2 = Set.of("grpc", "grpcs", "http2", "h2", "h2c");
 
     /** Clients have a limit of their own where none is said. */
     private static final UInt32Value NO_LIMIT = UInt32Value.of(Integer.MAX_VALUE);
@@ -37,7 +39,9 @@ final class ClusterForm {
 
     static Cluster of(ResourceName name, Subject subject, Viewer viewer) {
         boolean encrypted = TlsForm.isCalled(name, subject, viewer);
-        boolean http2 = viewer.isProxy() && speaksHttp2(subject.service(), name, viewer, encrypted);
+        List<Port> ports = viewer.isProxy() ? ports(subject.service(), name, viewer, encrypted) : List.of();
+        boolean http2 = name.port().equals(CalledPort.GRPC)
+                || (!ports.isEmpty() && ports.stream().allMatch(CalledPort::isHttp2));
         Cluster.EdsClusterConfig.Builder endpoints =
                 Cluster.EdsClusterConfig.newBuilder().setEdsConfig(ListenerForm.SAME_STREAM);
         Cluster.Builder cluster = Cluster.newBuilder()
@@ -50,37 +54,49 @@ final class ClusterForm {
                 .setCircuitBreakers(breakers(subject, viewer));
         if (viewer.isJava()) {
             cluster.setLrsServer(LoadReports.HERE);
-        } else {
+        } else if (subject.policy().getEjection().getAfterFailures() >= 0) {
             cluster.setOutlierDetection(ejection(subject, viewer));
         }
         if (encrypted) {
             cluster.setTransportSocket(TlsForm.calling(name, subject.policy(), viewer, http2));
+        } else if (ports.stream().anyMatch(CalledPort::isEncrypted)) {
+            cluster.addTransportSocketMatches(TlsForm.forTlsOnlyPorts(http2));
         }
         KnownService service = subject.service();
         if (viewer.isProxy() && service != null) {
             // Below it the registry says of all that they are well; a proxy that finds fewer goes by the same measure.
             cluster.setCommonLbConfig(Cluster.CommonLbConfig.newBuilder()
                     .setHealthyPanicThreshold(Percent.newBuilder().setValue(service.protectPercent())));
-            if (http2) {
-                cluster.putTypedExtensionProtocolOptions(
-                        HTTP,
-                        Any.pack(HttpProtocolOptions.newBuilder()
-                                .setExplicitHttpConfig(HttpProtocolOptions.ExplicitHttpConfig.newBuilder()
-                                        .setHttp2ProtocolOptions(Http2ProtocolOptions.getDefaultInstance()))
-                                .build()));
-            }
+        }
+        if (http2 || ports.stream().anyMatch(CalledPort::isHttp2)) {
+            cluster.putTypedExtensionProtocolOptions(HTTP, Any.pack(protocol(http2)));
         }
         return cluster.build();
     }
 
-    private static boolean speaksHttp2(
+    private static List<Port> ports(
             @Nullable KnownService service, ResourceName name, Viewer viewer, boolean encrypted) {
-        return service != null
-                && !service.instances().isEmpty()
-                && service.instances().stream().allMatch(state -> {
-                    Port port = CalledPort.of(state.getInstance(), name.port(), viewer, encrypted);
-                    return port != null && HTTP2.contains(CalledPort.kind(port));
-                });
+        List<Port> ports = new ArrayList<>();
+        for (InstanceState state : service == null ? List.<InstanceState>of() : service.instances()) {
+            Port port = CalledPort.of(state.getInstance(), name.port(), viewer, encrypted);
+            if (port != null) {
+                ports.add(port);
+            }
+        }
+        return ports;
+    }
+
+    /** If only some instances declare HTTP/2, each request keeps its caller's protocol, so gRPC calls still work. */
+    private static HttpProtocolOptions protocol(boolean allHttp2) {
+        HttpProtocolOptions.Builder options = HttpProtocolOptions.newBuilder();
+        if (allHttp2) {
+            options.getExplicitHttpConfigBuilder().setHttp2ProtocolOptions(Http2ProtocolOptions.getDefaultInstance());
+        } else {
+            options.getUseDownstreamProtocolConfigBuilder()
+                    .setHttpProtocolOptions(Http1ProtocolOptions.getDefaultInstance())
+                    .setHttp2ProtocolOptions(Http2ProtocolOptions.getDefaultInstance());
+        }
+        return options.build();
     }
 
     private static CircuitBreakers breakers(Subject subject, Viewer viewer) {

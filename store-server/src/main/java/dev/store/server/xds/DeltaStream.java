@@ -27,10 +27,11 @@ final class DeltaStream extends ProxyStream<DeltaDiscoveryRequest, DeltaDiscover
             return;
         }
         Exchange exchange = exchange(kind);
-        if (request.hasErrorDetail()) {
-            refused(exchange, request.getErrorDetail().getMessage());
-        } else if (!request.getResponseNonce().isEmpty() && exchange.isLast(request.getResponseNonce())) {
-            exchange.acknowledged();
+        if (request.hasErrorDetail() || !request.getResponseNonce().isEmpty()) {
+            answered(
+                    exchange,
+                    request.getResponseNonce(),
+                    request.hasErrorDetail() ? request.getErrorDetail().getMessage() : null);
         }
         boolean first = exchange.isFirst();
         if (first) {
@@ -57,9 +58,8 @@ final class DeltaStream extends ProxyStream<DeltaDiscoveryRequest, DeltaDiscover
         if (update == null) {
             return null;
         }
-        String nonce = nextNonce();
         long revision = update.revision(reached);
-        exchange.sent(nonce, revision);
+        String nonce = sent(exchange, update, revision, false);
         DeltaDiscoveryResponse.Builder answer = answer(kind.url(), nonce, revision);
         update.shapes()
                 .forEach(shape -> answer.addResources(Resource.newBuilder()

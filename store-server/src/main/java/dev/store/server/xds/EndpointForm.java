@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 final class EndpointForm {
     private static final int DEFAULT_WEIGHT = 100;
 
+    /** Larger weights are scaled down. Their sum must fit 32 bits, and a hash ring grows with the ratio between them. */
+    private static final int MAX_WEIGHT = 10_000;
+
     /** The weight is that of each of its endpoints where gRPC is to see a difference; else 0. */
     private record Spot(int priority, String region, String zone, int weight) implements Comparable<Spot> {
         private static final Comparator<Spot> ORDER = Comparator.comparingInt(Spot::priority)
@@ -73,14 +76,22 @@ final class EndpointForm {
         // A process that came back under another id is registered twice until its old instance lapses.
         Set<String> taken = new HashSet<>();
         Map<Spot, List<LbEndpoint>> spots = new TreeMap<>();
+        int heaviest = fitting.stream()
+                .mapToInt(state -> state.getInstance().getWeight())
+                .reduce(MAX_WEIGHT, Math::max);
         for (int i = 0; i < priorities.length; i++) {
             Instance instance = fitting.get(i).getInstance();
             Port port = CalledPort.of(instance, name.port(), viewer, name.isEncrypted());
             String address = addresses.apply(instance.getAddress());
             if (port != null && address != null && taken.add(address + " " + port.getNumber())) {
-                int weight = inTurn || instance.getWeight() == 0 ? DEFAULT_WEIGHT : instance.getWeight();
+                long given = inTurn || instance.getWeight() == 0 ? DEFAULT_WEIGHT : instance.getWeight();
+                int weight = (int) Math.max(1, given * MAX_WEIGHT / heaviest);
+                LbEndpoint.Builder endpoint = endpoint(address, port, weight);
+                if (viewer.isProxy() && !name.isEncrypted() && CalledPort.isEncrypted(port)) {
+                    endpoint.setMetadata(TlsForm.TLS_ONLY_ENDPOINT);
+                }
                 Spot spot = new Spot(priorities[i], instance.getRegion(), instance.getZone(), byWeight ? weight : 0);
-                spots.computeIfAbsent(spot, place -> new ArrayList<>()).add(endpoint(address, port, weight));
+                spots.computeIfAbsent(spot, place -> new ArrayList<>()).add(endpoint.build());
             }
         }
         int last = -1;
@@ -112,7 +123,7 @@ final class EndpointForm {
                         .toList();
     }
 
-    private static LbEndpoint endpoint(String address, Port port, int weight) {
+    private static LbEndpoint.Builder endpoint(String address, Port port, int weight) {
         return LbEndpoint.newBuilder()
                 .setEndpoint(Endpoint.newBuilder()
                         .setAddress(Address.newBuilder()
@@ -120,8 +131,7 @@ final class EndpointForm {
                                         .setAddress(address)
                                         .setPortValue(port.getNumber()))))
                 .setHealthStatus(dev.store.server.xds.v3.HealthStatus.HEALTHY)
-                .setLoadBalancingWeight(UInt32Value.of(weight))
-                .build();
+                .setLoadBalancingWeight(UInt32Value.of(weight));
     }
 
     private static LocalityLbEndpoints.Builder place(Spot spot, List<LbEndpoint> endpoints) {

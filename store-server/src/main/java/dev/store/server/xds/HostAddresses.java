@@ -2,6 +2,7 @@ package dev.store.server.xds;
 
 import dev.store.api.v1.InstanceState;
 import dev.store.server.edge.NameLookups;
+import dev.store.server.records.HostAddress;
 import dev.store.server.records.KnownService;
 import dev.store.server.xds.ResourceName.Place;
 import io.netty.util.NetUtil;
@@ -47,8 +48,8 @@ final class HostAddresses {
     /** The IP address of a host, given as such or by name; null if it has none. Never blocks. */
     @Nullable
     String find(String name) {
-        if (isLiteral(name)) {
-            return name;
+        if (!HostAddress.isName(name)) {
+            return HostAddress.canonicalIp(name);
         }
         Host host = hosts.get(name);
         return host == null ? null : host.address;
@@ -62,7 +63,7 @@ final class HostAddresses {
         boolean all = true;
         for (InstanceState state : service.serving()) {
             String name = state.getInstance().getAddress();
-            if (!isLiteral(name)) {
+            if (HostAddress.isName(name)) {
                 Host host = hosts.computeIfAbsent(name, key -> new Host());
                 if (host.places.add(place) && host.places.size() == 1) {
                     lookUp(name, host);

@@ -2,6 +2,7 @@ package dev.store.server.xds;
 
 import com.google.protobuf.Any;
 import dev.store.server.settings.Endpoint;
+import dev.store.server.steering.HostPatterns;
 import dev.store.server.xds.v3.Address;
 import dev.store.server.xds.v3.Filter;
 import dev.store.server.xds.v3.FilterChain;
@@ -27,8 +28,8 @@ final class InboundForm {
                 .setRouteConfig(RouteConfiguration.newBuilder()
                         .setName(name.service())
                         .addVirtualHosts(VirtualHost.newBuilder()
-                                .setName(Hosts.ANY)
-                                .addDomains(Hosts.ANY)
+                                .setName(HostPatterns.ANY)
+                                .addDomains(HostPatterns.ANY)
                                 .addRoutes(Route.newBuilder()
                                         .setMatch(MatchForm.ALL)
                                         .setNonForwardingAction(NonForwardingAction.getDefaultInstance()))))

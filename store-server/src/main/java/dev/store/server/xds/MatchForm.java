@@ -1,15 +1,14 @@
 package dev.store.server.xds;
 
+import dev.store.api.traffic.QueryValues;
 import dev.store.api.v1.TrafficMatch;
-import dev.store.api.v1.TrafficRoute;
 import dev.store.api.v1.TrafficValueMatch;
+import dev.store.server.steering.PolicyNotes;
 import dev.store.server.xds.v3.HeaderMatcher;
 import dev.store.server.xds.v3.QueryParameterMatcher;
 import dev.store.server.xds.v3.RegexMatcher;
 import dev.store.server.xds.v3.RouteMatch;
 import dev.store.server.xds.v3.StringMatcher;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
@@ -18,37 +17,52 @@ final class MatchForm {
     static final RouteMatch ALL = RouteMatch.newBuilder().setPrefix("/").build();
 
     private static final String POST = "POST";
+    private static final String AUTHORITY = ":authority";
 
     private MatchForm() {}
 
-    /**
-     * One for each match of a route that calls of these hosts can fit.
-     *
-     * @param host a name, or a pattern such as {@code *.example.com}; {@code *} for calls to any other host
-     */
-    static List<RouteMatch> of(TrafficRoute route, String host, Viewer viewer) {
-        if (route.getMatchesCount() == 0) {
-            return List.of(ALL);
-        }
-        List<RouteMatch> matches = new ArrayList<>();
-        for (TrafficMatch match : route.getMatchesList()) {
-            boolean here = match.getHostsCount() == 0
-                    || match.getHostsList().stream().anyMatch(wanted -> Hosts.covers(wanted, host));
-            if (here && (viewer.isProxy() || isForGrpc(match))) {
-                matches.add(of(match, viewer));
-            }
-        }
-        return matches;
-    }
-
-    /** Calls of gRPC have no query, and one method. */
-    private static boolean isForGrpc(TrafficMatch match) {
-        return match.getQueryCount() == 0
+    /** Whether a client can be sent a match. A gRPC call is a POST without a query, and gRPC cannot match the header {@code :path}. */
+    static boolean isUsable(TrafficMatch match, Viewer viewer) {
+        boolean forGrpc = match.getQueryCount() == 0
                 && (match.getMethodsCount() == 0
-                        || match.getMethodsList().stream().anyMatch(POST::equalsIgnoreCase));
+                        || match.getMethodsList().stream().anyMatch(POST::equalsIgnoreCase))
+                && match.getHeadersList().stream()
+                        .noneMatch(header -> header.getName().startsWith(":"));
+        return (forGrpc || viewer.isProxy()) && PolicyNotes.isUsable(match);
     }
 
-    private static RouteMatch of(TrafficMatch match, Viewer viewer) {
+    /** Restricts a match to the requests whose authority matches a regular expression. */
+    static RouteMatch withAuthority(RouteMatch match, String regex) {
+        return match.toBuilder().addHeaders(matching(AUTHORITY, regex)).build();
+    }
+
+    /** Restricts a match to gRPC calls. */
+    static RouteMatch onlyGrpc(RouteMatch match) {
+        return match.toBuilder()
+                .setGrpc(RouteMatch.GrpcRouteMatchOptions.getDefaultInstance())
+                .build();
+    }
+
+    /** Restricts a match to HTTP requests that are not idempotent (RFC 9110, section 9.2.2). gRPC calls are not included. */
+    static RouteMatch onlyNonIdempotent(RouteMatch match) {
+        return match.toBuilder()
+                .addHeaders(matching(":method", "POST|PATCH"))
+                .addHeaders(HeaderMatcher.newBuilder()
+                        .setName("content-type")
+                        .setStringMatch(StringMatcher.newBuilder().setPrefix("application/grpc"))
+                        .setInvertMatch(true)
+                        .setTreatMissingHeaderAsEmpty(true))
+                .build();
+    }
+
+    private static HeaderMatcher.Builder matching(String name, String regex) {
+        return HeaderMatcher.newBuilder()
+                .setName(name)
+                .setStringMatch(StringMatcher.newBuilder().setSafeRegex(regex(regex)));
+    }
+
+    /** Translates everything but the hosts, which select the virtual host. */
+    static RouteMatch of(TrafficMatch match, Viewer viewer) {
         RouteMatch.Builder made = ALL.toBuilder();
         if (!match.getPath().isEmpty()) {
             made.setPath(match.getPath());
@@ -61,18 +75,18 @@ final class MatchForm {
             String methods = match.getMethodsList().stream()
                     .map(method -> method.toUpperCase(Locale.ROOT))
                     .collect(Collectors.joining("|"));
-            made.addHeaders(HeaderMatcher.newBuilder()
-                    .setName(":method")
-                    .setStringMatch(StringMatcher.newBuilder().setSafeRegex(regex(methods))));
+            made.addHeaders(matching(":method", methods));
         }
-        match.getHeadersList().forEach(header -> made.addHeaders(header(header)));
-        match.getQueryList().forEach(parameter -> made.addQueryParameters(parameter(parameter)));
+        match.getHeadersList().forEach(header -> made.addHeaders(header(header, viewer)));
+        match.getQueryList()
+                .forEach(parameter -> made.addQueryParameters(parameter(QueryValues.inAnyEncoding(parameter))));
         return made.build();
     }
 
-    private static HeaderMatcher.Builder header(TrafficValueMatch match) {
+    private static HeaderMatcher.Builder header(TrafficValueMatch match, Viewer viewer) {
+        String name = match.getName().toLowerCase(Locale.ROOT);
         HeaderMatcher.Builder header =
-                HeaderMatcher.newBuilder().setName(match.getName().toLowerCase(Locale.ROOT));
+                HeaderMatcher.newBuilder().setName(viewer.isProxy() && name.equals("host") ? AUTHORITY : name);
         StringMatcher text = text(match);
         if (text.equals(StringMatcher.getDefaultInstance())) {
             return header.setPresentMatch((!match.hasPresent() || match.getPresent()) != match.getInvert());

@@ -1,67 +1,61 @@
 package dev.store.server.xds;
 
-import dev.store.api.v1.TrafficPolicy;
-import dev.store.api.v1.TrafficRoute;
-import dev.store.api.v1.TrafficTarget;
 import dev.store.api.v1.TrafficVersion;
 import dev.store.server.gray.Instance;
+import dev.store.server.records.KnownService;
 import dev.store.server.records.KnownServices;
 import dev.store.server.steering.TrafficPolicies;
 import dev.store.server.xds.ResourceName.Place;
-import java.util.Collection;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
- * Which services a namespace has, and where their policies lead: what proxies need that are led to all of them. It changes seldom,
- * unlike instances, so those proxies are left alone when only these do.
+ * Tracks the few facts about services that a proxy's route table depends on: which services exist, and which have a separate gRPC
+ * port. Most changes of instances affect neither, and then cause no work for the route tables.
  */
 final class Outline {
-
     private final KnownServices services;
     private final TrafficPolicies policies;
-    /** Services of the namespaces that a proxy follows. */
-    private final Map<String, Set<String>> followed = new ConcurrentHashMap<>();
 
-    private final Map<String, Long> changes = new ConcurrentHashMap<>();
+    /** For each namespace that a proxy follows: its services, and whether each has a separate gRPC port. */
+    private final Map<String, Map<String, Boolean>> followed = new ConcurrentHashMap<>();
 
     Outline(KnownServices services, TrafficPolicies policies) {
         this.services = services;
         this.policies = policies;
     }
 
-    /** Somebody follows a namespace now. What he looks at afterwards is at least as new as what later changes are held against. */
+    /** Starts tracking a namespace. Later changes are compared with its state at this moment. */
     void follow(String namespace) {
-        Set<String> known = ConcurrentHashMap.newKeySet();
-        known.addAll(services.names(namespace));
+        Map<String, Boolean> known = new ConcurrentHashMap<>();
+        services.names(namespace)
+                .forEach(name -> known.put(name, CalledPort.hasSeparateGrpcPort(services.service(namespace, name))));
         followed.put(namespace, known);
-        rise(namespace);
     }
 
-    /** Nobody follows a namespace any more. */
+    /** Stops tracking a namespace. */
     void leave(String namespace) {
         followed.remove(namespace);
     }
 
     /**
-     * Notes that a service may have changed, and says whether it did so in more than its instances.
+     * Records that a service may have changed, and tells whether route tables are affected.
      *
-     * @param steered whether its policy has
+     * @param steered whether its policy has changed
      */
     boolean changed(Place place, boolean steered) {
-        Set<String> known = followed.get(place.namespace());
+        Map<String, Boolean> known = followed.get(place.namespace());
         if (known == null) {
             return false;
         }
-        boolean isThere = services.service(place.namespace(), place.service()) != null;
-        boolean cameOrWent = isThere ? known.add(place.service()) : known.remove(place.service());
-        if (!cameOrWent && !steered) {
-            return false;
+        KnownService service = services.service(place.namespace(), place.service());
+        if (service == null) {
+            return known.remove(place.service()) != null || steered;
         }
-        rise(place.namespace());
-        return true;
+        Boolean grpcPort = CalledPort.hasSeparateGrpcPort(service);
+        return !grpcPort.equals(known.put(place.service(), grpcPort)) || steered;
     }
 
     /** Anything may have changed. */
@@ -69,35 +63,28 @@ final class Outline {
         followed.keySet().forEach(this::follow);
     }
 
-    private void rise(String namespace) {
-        changes.merge(namespace, 1L, Long::sum);
+    /** The services that are registered or have a policy for this client. A name can occur twice. */
+    Stream<String> services(String namespace, Instance client) {
+        Stream<String> gray = policies.grays(namespace).entrySet().stream()
+                .filter(release -> release.getValue().rule().chooses(client))
+                .map(Map.Entry::getKey);
+        return Stream.of(services.names(namespace).stream(), policies.policies(namespace).keySet().stream(), gray)
+                .flatMap(names -> names);
     }
 
-    /** Rises with each change in a namespace that somebody follows. */
-    long changes(String namespace) {
-        return changes.getOrDefault(namespace, 0L);
+    /** Whether a service of a tracked namespace is registered. */
+    boolean isRegistered(Place place) {
+        return followed.getOrDefault(place.namespace(), Map.of()).containsKey(place.service());
     }
 
-    /** Names of all services. */
-    Collection<String> services(String namespace) {
-        return services.names(namespace);
+    /** Whether a service of a tracked namespace has a separate gRPC port. */
+    boolean hasGrpcPort(Place place) {
+        return followed.getOrDefault(place.namespace(), Map.of()).getOrDefault(place.service(), false);
     }
 
-    /** Names of the clusters that calls of a service may go to. */
-    Set<String> clusters(ResourceName name, Instance client) {
-        Set<String> clusters = new TreeSet<>();
-        clusters.add(name.target("", ""));
-        TrafficVersion version = policies.policyFor(client, name.namespace(), name.service());
-        TrafficPolicy policy = version == null ? TrafficPolicy.getDefaultInstance() : version.getPolicy();
-        for (TrafficRoute route : policy.getRoutesList()) {
-            for (TrafficTarget target : route.getTargetsList()) {
-                clusters.add(name.target(target.getService(), target.getSubset()));
-            }
-            if (route.hasMirror()) {
-                clusters.add(name.target(
-                        route.getMirror().getService(), route.getMirror().getSubset()));
-            }
-        }
-        return clusters;
+    /** The policy that a client is to follow; the default instance if there is none. */
+    TrafficVersion policy(Place place, Instance client) {
+        return Objects.requireNonNullElse(
+                policies.policyFor(client, place.namespace(), place.service()), TrafficVersion.getDefaultInstance());
     }
 }

@@ -1,11 +1,13 @@
 package dev.store.server.xds;
 
-import com.google.protobuf.Any;
+import com.google.protobuf.UInt32Value;
+import dev.store.api.Limits;
 import dev.store.api.v1.TrafficHeaders;
-import dev.store.api.v1.TrafficMirror;
 import dev.store.api.v1.TrafficRedirect;
 import dev.store.api.v1.TrafficRoute;
-import dev.store.api.v1.TrafficRules;
+import dev.store.server.steering.FlatRoute;
+import dev.store.server.steering.PathChange;
+import dev.store.server.steering.PathCondition;
 import dev.store.server.xds.v3.HeaderValue;
 import dev.store.server.xds.v3.HeaderValueOption;
 import dev.store.server.xds.v3.HeaderValueOption.HeaderAppendAction;
@@ -15,7 +17,6 @@ import dev.store.server.xds.v3.RegexMatchAndSubstitute;
 import dev.store.server.xds.v3.RegexMatcher;
 import dev.store.server.xds.v3.Route;
 import dev.store.server.xds.v3.RouteAction;
-import dev.store.server.xds.v3.RouteMatch;
 import dev.store.server.xds.v3.RuntimeFractionalPercent;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,52 +25,64 @@ import java.util.TreeMap;
 
 /** What only proxies do with calls on a route: they change them, copy them, send them elsewhere. */
 final class ProxyRoute {
-    static final String RATE_LIMIT = "envoy.filters.http.local_ratelimit";
-
     private static final int ALL_PERCENT = 100;
 
     private ProxyRoute() {}
 
-    static void complete(Route.Builder made, TrafficRoute route, TrafficRules rules) {
-        if (rules.getRateLimit().getRequests() > 0) {
-            made.putTypedPerFilterConfig(RATE_LIMIT, Any.pack(RuleForm.limit(rules.getRateLimit())));
+    static void complete(Route.Builder made, FlatRoute flat, ResourceName name) {
+        TrafficRoute route = flat.action();
+        if (!flat.bucket().isEmpty()) {
+            RateLimitFilters.enable(made, RateLimitFilters.bucket(name, flat));
+        }
+        if (route.getRules().getRetry().getAttempts() > 1 && !route.hasRedirect()) {
+            // A request whose body did not fit the buffer is not retried.
+            made.setPerRequestBufferLimitBytes(UInt32Value.of(Limits.TRAFFIC_RETRY_BODY_BYTES));
         }
         made.addAllRequestHeadersToAdd(headers(route.getRequestHeaders()))
                 .addAllRequestHeadersToRemove(route.getRequestHeaders().getRemoveList())
                 .addAllResponseHeadersToAdd(headers(route.getResponseHeaders()))
                 .addAllResponseHeadersToRemove(route.getResponseHeaders().getRemoveList());
         if (route.hasRedirect()) {
-            made.setRedirect(redirect(route.getRedirect()));
+            made.setRedirect(redirect(route.getRedirect(), flat));
         }
     }
 
-    static void complete(RouteAction.Builder action, TrafficRoute route, RouteMatch match, ResourceName name) {
-        String path = route.getRewrite().getPath();
-        if (!path.isEmpty()) {
-            if (match.getPathSpecifierCase() == RouteMatch.PathSpecifierCase.SAFE_REGEX) {
-                action.setRegexRewrite(RegexMatchAndSubstitute.newBuilder()
-                        .setPattern(whole())
-                        .setSubstitution(path.replace("\\", "\\\\")));
-            } else {
-                // Of a whole path that matched it replaces all.
-                action.setPrefixRewrite(path);
-            }
+    /** @param mirrorCluster ignored if the route has no mirror */
+    static void complete(RouteAction.Builder action, FlatRoute flat, String mirrorCluster) {
+        TrafficRoute route = flat.action();
+        if (isPrefixRewrite(flat)) {
+            action.setPrefixRewrite(flat.change().apply(flat.paths().get(0).value()));
+        } else if (!flat.change().isNone()) {
+            action.setRegexRewrite(substitution(flat.change()));
         }
         if (!route.getRewrite().getHost().isEmpty()) {
             action.setHostRewriteLiteral(route.getRewrite().getHost());
         }
         if (route.hasMirror()) {
-            TrafficMirror mirror = route.getMirror();
-            int percent = mirror.getPercent() == 0 ? ALL_PERCENT : mirror.getPercent();
+            int percent = route.getMirror().getPercent();
             action.addRequestMirrorPolicies(RouteAction.RequestMirrorPolicy.newBuilder()
-                    .setCluster(name.target(mirror.getService(), mirror.getSubset()))
-                    .setRuntimeFraction(
-                            RuntimeFractionalPercent.newBuilder().setDefaultValue(RuleForm.percent(percent))));
+                    .setCluster(mirrorCluster)
+                    .setRuntimeFraction(RuntimeFractionalPercent.newBuilder()
+                            .setDefaultValue(RuleForm.percent(percent == 0 ? ALL_PERCENT : percent))));
         }
     }
 
-    private static RegexMatcher whole() {
-        return RegexMatcher.newBuilder().setRegex("^[^?]*").build();
+    /** Whether the change amounts to replacing the text that the route's path condition has matched. */
+    private static boolean isPrefixRewrite(FlatRoute route) {
+        PathChange change = route.change();
+        PathCondition path = route.paths().get(0);
+        return !change.isNone()
+                && (path.kind() == PathCondition.Kind.EXACT
+                        || (path.kind() == PathCondition.Kind.PREFIX
+                                && !change.prefix().isEmpty()));
+    }
+
+    private static RegexMatchAndSubstitute substitution(PathChange change) {
+        String replaced = change.prefix().isEmpty() ? "[^?]*" : com.google.re2j.Pattern.quote(change.prefix());
+        return RegexMatchAndSubstitute.newBuilder()
+                .setPattern(RegexMatcher.newBuilder().setRegex("^" + replaced))
+                .setSubstitution(change.replacement().replace("\\", "\\\\"))
+                .build();
     }
 
     private static List<HeaderValueOption> headers(TrafficHeaders headers) {
@@ -94,7 +107,7 @@ final class ProxyRoute {
         return value.replace("%", "%%");
     }
 
-    private static RedirectAction redirect(TrafficRedirect redirect) {
+    private static RedirectAction redirect(TrafficRedirect redirect, FlatRoute flat) {
         RedirectAction.Builder made = RedirectAction.newBuilder()
                 .setHostRedirect(redirect.getHost())
                 .setResponseCode(
@@ -105,8 +118,13 @@ final class ProxyRoute {
                             case 308 -> RedirectResponseCode.PERMANENT_REDIRECT;
                             default -> RedirectResponseCode.MOVED_PERMANENTLY;
                         });
-        if (!redirect.getPath().isEmpty()) {
-            made.setPathRedirect(redirect.getPath());
+        PathChange change = flat.change();
+        if (change.prefix().isEmpty() && !change.isNone()) {
+            made.setPathRedirect(change.replacement());
+        } else if (isPrefixRewrite(flat)) {
+            made.setPrefixRewrite(change.apply(flat.paths().get(0).value()));
+        } else if (!change.isNone()) {
+            made.setRegexRewrite(substitution(change));
         }
         if (redirect.getHttps()) {
             made.setHttpsRedirect(true);

@@ -21,6 +21,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  * @param <A> answers
  */
 abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
+    private static final int REASON_CHARACTERS = 1_024;
+
     private final Caller caller;
     private final XdsParts parts;
     private final Unread unread;
@@ -52,7 +56,9 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
     private final UpdateOrder order = new UpdateOrder(exchanges);
     private final Set<String> obsolete = new HashSet<>();
     private @Nullable Viewer viewer;
-    private @Nullable Scope scope;
+    private @Nullable Outbound outbound;
+    private Set<String> followedNamespaces = Set.of();
+    private volatile List<Rejection> rejections = List.of();
     private Instance client = Instance.NOBODY;
 
     private volatile XdsClient about = XdsClient.getDefaultInstance();
@@ -95,11 +101,16 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
         return about;
     }
 
+    /** What the client has rejected, as of the last turn. */
+    final List<Rejection> rejections() {
+        return rejections;
+    }
+
     /** The client, and how it stands with each kind of resources. */
     final XdsClient describe() {
         synchronized (exchanges) {
             XdsClient.Builder client = about.toBuilder();
-            exchanges.values().forEach(exchange -> client.addKinds(exchange.describe()));
+            exchanges.values().forEach(exchange -> client.addKinds(exchange.describe(rejections)));
             return client.build();
         }
     }
@@ -122,8 +133,15 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
         // People ask how the client stands from other threads.
         synchronized (exchanges) {
             turn();
+            rejections = exchanges.values().stream().flatMap(this::rejections).toList();
         }
         finishIfDone();
+    }
+
+    private Stream<Rejection> rejections(Exchange exchange) {
+        Stream<Rejection> policies =
+                outbound != null && exchange.kind() == ResourceKind.ROUTES ? outbound.rejections() : Stream.empty();
+        return Stream.concat(policies, exchange.rejections()).limit(Rejection.SHOWN);
     }
 
     private void turn() {
@@ -161,7 +179,9 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
         String namespace = caller.in(Viewer.said(node, "namespace")).namespace();
         client = Viewer.instance(node, caller.address());
         viewer = Viewer.of(node, namespace, parts.secrets().has(caller));
-        scope = viewer.isProxy() ? Scope.of(node, viewer, caller) : null;
+        outbound = viewer.isProxy()
+                ? new Outbound(Scope.of(node, viewer, caller), parts.resources(), client, this::isReadable)
+                : null;
         about = Viewer.describe(node, namespace).toBuilder()
                 .setMember(parts.member())
                 .setAddress(caller.address())
@@ -229,9 +249,18 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
         if (kind == ResourceKind.SECRET) {
             return ResourceName.ofSecret(written);
         }
-        return Scope.isOutbound(kind, written, viewer())
-                ? ResourceName.ofAll(written, namespace)
-                : parts.resources().name(written, namespace);
+        if (Scope.isOutbound(kind, written, viewer())) {
+            return ResourceName.ofAll(written, namespace);
+        }
+        return kind == ResourceKind.FILTER ? null : parts.resources().name(written, namespace);
+    }
+
+    /** Subscribes to the changes that affect a proxy's route table. Must be called before that table is planned. */
+    private void followNamespaces(Outbound of) {
+        if (followedNamespaces.isEmpty()) {
+            followedNamespaces = of.namespaces();
+            followedNamespaces.forEach(name -> parts.proxies().follow(new Place(name, ""), namespace));
+        }
     }
 
     /** Follows whatever there is of a kind for this client: a proxy does so with its listeners and clusters. */
@@ -240,7 +269,6 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
         if (exchange.kind() == ResourceKind.LISTENER) {
             follow(exchange, Scope.OUTBOUND);
         } else if (exchange.kind() == ResourceKind.CLUSTER) {
-            parts.proxies().follow(new Place(viewer().namespace(), ""), namespace);
             findClusters();
         }
     }
@@ -248,9 +276,10 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
     /** Follows the clusters that routes lead to now. The others stay until the client has the new routes. */
     private void findClusters() {
         Exchange clusters = exchanges.get(ResourceKind.CLUSTER);
-        Scope of = scope;
+        Outbound of = outbound;
         if (of != null && clusters != null && clusters.isAll()) {
-            Set<String> wanted = parts.resources().clusters(of, client, this::isReadable);
+            followNamespaces(of);
+            Set<String> wanted = of.clusters();
             obsolete.clear();
             obsolete.addAll(clusters.subscription().names());
             obsolete.removeAll(wanted);
@@ -264,12 +293,14 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
             // Each before looking, so that what changes afterwards is noted again.
             allChanged = false;
             namespaceChanged = false;
-            findClusters();
-            Exchange routes = exchanges.get(ResourceKind.ROUTES);
-            if (routes != null) {
-                // Their own note may come a turn later, when the old clusters would be gone.
-                routes.subscription().allChanged();
+            if (outbound != null) {
+                outbound.invalidate();
             }
+            findClusters();
+            // Their own notification may come a turn later, when the old clusters would be gone.
+            Stream.of(ResourceKind.FILTER, ResourceKind.ROUTES)
+                    .flatMap(kind -> Stream.ofNullable(exchanges.get(kind)))
+                    .forEach(exchange -> exchange.subscription().allChanged());
         }
         if (all) {
             exchanges.values().forEach(exchange -> exchange.subscription().allChanged());
@@ -298,13 +329,6 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
 
     private void writeAll() {
         for (Exchange exchange : exchanges.values()) {
-            if (exchange.kind() == ResourceKind.ROUTES
-                    && exchange.subscription().isDue()
-                    && !order.waitsForClusters(exchange)) {
-                // Routes are made of policies as they are now, which may be newer than what was noted.
-                findClusters();
-                write(exchanges.get(ResourceKind.CLUSTER));
-            }
             write(exchange);
         }
     }
@@ -326,7 +350,9 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
      * @param whole whether the client takes what is missing for deleted
      */
     protected final Subscription.@Nullable Update update(Exchange exchange, boolean whole) {
-        Subscription.Update update = exchange.subscription().next(whole, item -> resource(exchange.kind(), item));
+        Subscription.Update retry = exchange.nextRetry();
+        Subscription.Update update =
+                retry != null ? retry : exchange.subscription().next(whole, item -> resource(exchange.kind(), item));
         if (update != null && exchange.kind() == ResourceKind.CLUSTER && viewer().isProxy()) {
             order.repeatEndpoints(update.changed());
         }
@@ -342,6 +368,10 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
             if (exchange.subscription().names().contains(name)) {
                 obsolete.add(name);
             }
+        }
+        if (outbound != null && exchange.kind() == ResourceKind.ROUTES && name.equals(Scope.OUTBOUND)) {
+            outbound.has(version);
+            namespaceChanged = true;
         }
         // A cluster that changed at the end of the other stream, or at the start of this one, waits for its endpoints.
         boolean awaited = exchange.kind() == ResourceKind.ENDPOINTS && order.followsAllClusters();
@@ -360,9 +390,13 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
         if (kind == ResourceKind.SECRET) {
             return parts.secrets().get(name.written(), caller);
         }
-        Scope of = scope;
-        return of != null && name.service().isEmpty()
-                ? parts.resources().outbound(kind, of, client, this::isReadable)
+        Outbound of = outbound;
+        if (of != null && name.service().isEmpty()) {
+            followNamespaces(of);
+            return of.resource(kind, name.written());
+        }
+        return kind == ResourceKind.ROUTES
+                ? parts.resources().routes(name, viewer(), client, this::isReadable)
                 : parts.resources().get(kind, name, viewer(), client, isReadable(name));
     }
 
@@ -376,10 +410,38 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
                 Demand.read(AccessKind.ACCESS_KIND_SERVICES, name.namespace(), NameSpan.of(name.service())));
     }
 
-    /** The client could not take over what it was sent. */
-    protected final void refused(Exchange exchange, String reason) {
-        exchange.refused(reason, parts.clockMs().getAsLong());
-        parts.refusals().count(exchange.kind());
+    /** Records a response that is about to be sent, and returns its nonce. */
+    protected final String sent(Exchange exchange, Subscription.Update update, long revision, boolean whole) {
+        String nonce = nextNonce();
+        exchange.sent(nonces, revision, update, whole);
+        if (outbound != null
+                && exchange.kind() == ResourceKind.ROUTES
+                && update.changed().stream().anyMatch(shape -> shape.name().equals(Scope.OUTBOUND))) {
+            outbound.sent(nonce);
+        }
+        return nonce;
+    }
+
+    /**
+     * Handles an ACK or a NACK.
+     *
+     * @param error null for an ACK
+     */
+    protected final void answered(Exchange exchange, String nonce, @Nullable String error) {
+        long now = parts.clockMs().getAsLong();
+        String reason = null;
+        if (error == null) {
+            exchange.acknowledged(nonce);
+        } else {
+            reason = error.isEmpty()
+                    ? "no reason given"
+                    : error.substring(0, Math.min(error.length(), REASON_CHARACTERS));
+            exchange.refused(nonce, reason, now);
+            parts.refusals().count(exchange.kind());
+        }
+        if (outbound != null && exchange.kind() == ResourceKind.ROUTES && outbound.answered(nonce, reason, now)) {
+            namespaceChanged = true;
+        }
     }
 
     protected final String nextNonce() {
@@ -401,9 +463,7 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
     @Override
     protected final void release() {
         parts.proxies().remove(this);
-        if (viewer != null) {
-            parts.proxies().leave(new Place(viewer.namespace(), ""), namespace);
-        }
+        followedNamespaces.forEach(name -> parts.proxies().leave(new Place(name, ""), namespace));
         for (Exchange exchange : exchanges.values()) {
             parts.proxies().count(-exchange.subscription().size());
             exchange.subscription().items().forEach(this::leave);

@@ -6,6 +6,7 @@ import dev.store.server.xds.v3.ClusterLoadAssignment;
 import dev.store.server.xds.v3.Listener;
 import dev.store.server.xds.v3.RouteConfiguration;
 import dev.store.server.xds.v3.Secret;
+import dev.store.server.xds.v3.TypedExtensionConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,7 @@ enum ResourceKind {
     CLUSTER("clusters", Cluster.getDefaultInstance(), true),
     ENDPOINTS("endpoints", ClusterLoadAssignment.getDefaultInstance(), false),
     LISTENER("listeners", Listener.getDefaultInstance(), true),
+    FILTER("filters", TypedExtensionConfig.getDefaultInstance(), false),
     ROUTES("routes", RouteConfiguration.getDefaultInstance(), false);
 
     private static final String TYPES = "type.googleapis.com/";

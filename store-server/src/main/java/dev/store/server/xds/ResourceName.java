@@ -2,7 +2,11 @@ package dev.store.server.xds;
 
 import dev.store.api.Limits;
 import dev.store.server.settings.Endpoint;
+import dev.store.server.steering.FlatRoute;
+import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +33,7 @@ record ResourceName(
     static final Place SECRETS = new Place("", "secrets");
 
     private static final String TLS = "#tls";
+    private static final Pattern PORT_NUMBER = Pattern.compile("(.+):[0-9]+");
     private static final int PARTS = 3;
     private static final int CHARACTERS = 4 * Limits.DISCOVERY_NAME_CHARACTERS;
 
@@ -113,20 +118,52 @@ record ResourceName(
     }
 
     /**
-     * How a cluster is called that a route of this service leads to.
+     * The name of the cluster for a target of one of this service's routes.
      *
-     * @param other another service of the same namespace; empty for this one
-     * @param part a subset that the policy of this service names; empty for all instances
+     * @param other a service of the same namespace, or this service
+     * @param qualifiedSubset as in a {@link FlatRoute}
+     * @param grpcPort whether the cluster is the one for the service's separate gRPC port
      */
-    String target(String other, String part) {
-        boolean own = other.isEmpty() || other.equals(service);
-        String name = own ? base : base.equals(service) ? other : namespace + "/" + other;
-        return part.isEmpty() ? name : name + "#" + part + (own ? "" : "@" + service);
+    String cluster(String other, String qualifiedSubset, boolean grpcPort) {
+        String name = other.equals(service) ? base : base.equals(service) ? other : namespace + "/" + other;
+        if (grpcPort && (port.isEmpty() || !other.equals(service))) {
+            name = namespace + "/" + other + "/" + CalledPort.GRPC;
+        }
+        if (qualifiedSubset.isEmpty()) {
+            return name;
+        }
+        boolean ownSubset = FlatRoute.subsetDefiner(qualifiedSubset).equals(other);
+        return name + "#" + (ownSubset ? FlatRoute.subsetName(qualifiedSubset) : qualifiedSubset);
     }
 
-    /** Where what the resource shows is said. */
+    /** The name of another service in the same namespace. */
+    ResourceName sibling(String other) {
+        return new ResourceName(other, other, namespace, other, "", "", other);
+    }
+
+    /** For {@code payments:8080}, the same resource as one about the service {@code payments}; null for other names. */
+    @Nullable
+    ResourceName withoutPortNumber() {
+        Matcher number = PORT_NUMBER.matcher(service);
+        if (!number.matches() || !port.isEmpty() || !subset.isEmpty()) {
+            return null;
+        }
+        String bare = number.group(1);
+        return new ResourceName(written, base.substring(0, base.lastIndexOf(':')), namespace, bare, "", "", bare);
+    }
+
+    /** The hosts by which a proxy's callers reach the service: its name, and {@code [PORT.]SERVICE.NAMESPACE} if one was given. */
+    List<String> hosts() {
+        return base.equals(service)
+                ? List.of(service)
+                : List.of(service, (port.isEmpty() ? "" : port + ".") + service + "." + namespace);
+    }
+
+    /** The services whose changes can change the resource. */
     Set<Place> places() {
         Place place = new Place(namespace, service);
-        return definer.equals(service) ? Set.of(place) : Set.of(place, new Place(namespace, definer));
+        ResourceName bare = withoutPortNumber();
+        String other = bare == null ? definer : bare.service;
+        return other.equals(service) ? Set.of(place) : Set.of(place, new Place(namespace, other));
     }
 }

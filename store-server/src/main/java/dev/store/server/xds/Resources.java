@@ -7,15 +7,16 @@ import dev.store.api.v1.TrafficVersion;
 import dev.store.server.gray.Instance;
 import dev.store.server.records.KnownService;
 import dev.store.server.records.KnownServices;
+import dev.store.server.steering.ResolvedPolicy;
 import dev.store.server.steering.TrafficPolicies;
 import dev.store.server.xds.ResourceName.Place;
 import dev.store.server.xds.Shape.Origin;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -111,38 +112,42 @@ final class Resources {
         return version == null ? TrafficVersion.getDefaultInstance() : version;
     }
 
-    /** The listener of a proxy for all its services, or its routes. */
-    Shape outbound(ResourceKind kind, Scope scope, Instance client, Predicate<ResourceName> isReadable) {
-        if (kind == ResourceKind.LISTENER) {
-            return shared(
-                    new Key(kind, Scope.OUTBOUND, scope, true, List.of()),
-                    Origin.NONE,
-                    () -> OutboundForm.listener(scope));
+    /** The route table of a client that calls one service with it. */
+    Shape routes(ResourceName written, Viewer viewer, Instance client, Predicate<ResourceName> isReadable) {
+        ResourceName bare = written.withoutPortNumber();
+        ResourceName name = bare == null || (exists(written, client) && isReadable.test(written)) ? written : bare;
+        Viewer by = viewer.anywhere();
+        if (!isReadable.test(name)) {
+            Subject nothing = new Subject(null, TrafficPolicy.getDefaultInstance());
+            Key key = new Key(ResourceKind.ROUTES, name.written(), List.of(by, name.service()), false, List.of());
+            return shared(key, Origin.NONE, () -> new RouteForm(name, nothing, by).configuration());
         }
-        String namespace = scope.viewer().namespace();
-        // Routes show policies, not instances.
-        Origin origin = new Origin(0, 0, 0, outline.changes(namespace));
-        // Looked at once: routes by a gray version must not be kept for those whom it does not choose.
-        Map<Place, TrafficVersion> chosen = new HashMap<>();
-        policies.grays(namespace).forEach((service, gray) -> {
-            if (gray.rule().chooses(client)) {
-                chosen.put(new Place(namespace, service), gray.version());
-            }
+        TrafficVersion own = orNone(policies.policyFor(client, name.namespace(), name.service()));
+        List<Long> revisions = new ArrayList<>(List.of(own.getRevision()));
+        ResolvedPolicy resolved = RouteForm.resolve(name, own.getPolicy(), other -> {
+            TrafficVersion version = policies.policyFor(client, name.namespace(), other);
+            boolean followed = version != null && isReadable.test(name.sibling(other));
+            revisions.add(followed ? orNone(version).getRevision() : 0);
+            return followed ? orNone(version).getPolicy() : null;
         });
-        List<Long> revisions = chosen.values().stream()
-                .map(TrafficVersion::getRevision)
-                .sorted()
-                .toList();
         return shared(
-                new Key(kind, Scope.OUTBOUND, scope, true, revisions),
-                origin,
-                () -> OutboundForm.routes(
-                        scope.services(outline, isReadable), scope.viewer(), name -> subject(name, chosen)));
+                new Key(ResourceKind.ROUTES, name.written(), List.of(by, name.service()), true, revisions),
+                new Origin(0, own.getRevision(), Collections.max(revisions), 0),
+                () -> new RouteForm(name, resolved, by, service -> false).configuration());
     }
 
-    /** Names of the clusters that a proxy needs for all its services. */
-    Set<String> clusters(Scope scope, Instance client, Predicate<ResourceName> isReadable) {
-        return scope.clusters(outline, client, isReadable);
+    private boolean exists(ResourceName name, Instance client) {
+        return services.service(name.namespace(), name.service()) != null
+                || policies.policyFor(client, name.namespace(), name.service()) != null;
+    }
+
+    Outline outline() {
+        return outline;
+    }
+
+    /** A resource that is determined by its inputs. It is built once for all clients that have equal inputs. */
+    Shape shared(ResourceKind kind, String name, Object inputs, Supplier<Message> resource) {
+        return shared(new Key(kind, name, inputs, true, List.of()), Origin.NONE, resource);
     }
 
     private Shape shared(Key key, Origin origin, Supplier<Message> resource) {
@@ -181,18 +186,12 @@ final class Resources {
             Subject subject,
             TrafficPolicy definer) {
         return switch (kind) {
-            case SECRET -> throw new IllegalStateException("secrets are of clients, not of services");
+            case SECRET, FILTER, ROUTES ->
+                throw new IllegalArgumentException(kind.label() + " do not belong to one service");
             case LISTENER -> name.isServer() ? InboundForm.of(name, subject, viewer, known) : ListenerForm.of(name);
-            case ROUTES -> new RouteForm(name, subject, viewer).configuration();
             case CLUSTER -> ClusterForm.of(name, subject, viewer);
             case ENDPOINTS -> EndpointForm.of(name, subject, new Subject(null, definer), viewer, addresses::find);
         };
-    }
-
-    private Subject subject(ResourceName name, Map<Place, TrafficVersion> chosen) {
-        TrafficVersion policy = chosen.getOrDefault(
-                new Place(name.namespace(), name.service()), orNone(policies.policy(name.namespace(), name.service())));
-        return new Subject(services.service(name.namespace(), name.service()), policy.getPolicy());
     }
 
     /** What a client has may be held here for it alone; the test of it counts them. */

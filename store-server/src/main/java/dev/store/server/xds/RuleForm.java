@@ -86,6 +86,13 @@ final class RuleForm {
         return made.build();
     }
 
+    /** A default retry policy for requests that must not be repeated once an instance may have read them. */
+    static RetryPolicy onlyIfUnsent(RetryPolicy retry) {
+        return retry.toBuilder()
+                .setRetryOn(retry.getRetryOn().replace("reset", "reset-before-request"))
+                .build();
+    }
+
     static HTTPFault fault(TrafficFault fault) {
         HTTPFault.Builder made = HTTPFault.newBuilder();
         if (fault.getDelayPercent() > 0 && fault.getDelayMs() > 0) {

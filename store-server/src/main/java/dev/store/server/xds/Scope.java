@@ -3,12 +3,14 @@ package dev.store.server.xds;
 import com.google.protobuf.Value;
 import dev.store.raft.Caller;
 import dev.store.server.gray.Instance;
+import dev.store.server.steering.HostTable;
 import dev.store.server.xds.v3.Node;
-import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * What a proxy is for that listens for applications, and leads their calls to services by the host that they name.
@@ -41,32 +43,34 @@ record Scope(Viewer viewer, String principal, List<String> roles, String listen,
 
     /** Whether a resource is about all of these services together. */
     static boolean isOutbound(ResourceKind kind, String name, Viewer viewer) {
+        if (kind == ResourceKind.FILTER) {
+            return viewer.isProxy() && RateLimitFilters.NAMES.contains(name);
+        }
         boolean mayBe = kind == ResourceKind.LISTENER || kind == ResourceKind.ROUTES;
         return mayBe && viewer.isProxy() && name.equals(OUTBOUND);
     }
 
-    /** Names of the services, in order. */
-    Set<String> services(Outline outline, Predicate<ResourceName> isReadable) {
-        Collection<String> all = services.isEmpty() ? outline.services(viewer.namespace()) : services;
-        Set<String> names = new TreeSet<>();
-        for (String service : all) {
-            ResourceName name = ResourceName.parse(service, viewer.namespace());
-            if (name != null && isReadable.test(name)) {
-                names.add(service);
-            }
-        }
-        return names;
+    /** The namespaces in which the services lie, and the proxy's own. */
+    Set<String> namespaces() {
+        Set<String> namespaces = new TreeSet<>(Set.of(viewer.namespace()));
+        parse(services.stream()).forEach(name -> namespaces.add(name.namespace()));
+        return namespaces;
     }
 
-    /** Names of the clusters that calls may go to, in order. */
-    Set<String> clusters(Outline outline, Instance client, Predicate<ResourceName> isReadable) {
-        Set<String> clusters = new TreeSet<>();
-        for (String service : services(outline, isReadable)) {
-            ResourceName name = ResourceName.parse(service, viewer.namespace());
-            if (name != null) {
-                clusters.addAll(outline.clusters(name, client));
-            }
-        }
-        return clusters;
+    /** The services in order of precedence: those of the proxy's own namespace by name, then the others. */
+    List<ResourceName> services(Outline outline, Instance client, Predicate<ResourceName> isReadable) {
+        Stream<String> all = services.isEmpty()
+                ? outline.services(viewer.namespace(), client).filter(HostTable::isHostName)
+                : services.stream();
+        return parse(all.distinct().sorted())
+                .filter(isReadable)
+                .sorted(Comparator.comparing(
+                                (ResourceName name) -> !name.namespace().equals(viewer.namespace()))
+                        .thenComparing(name -> !name.port().isEmpty()))
+                .toList();
+    }
+
+    private Stream<ResourceName> parse(Stream<String> names) {
+        return names.flatMap(name -> Stream.ofNullable(ResourceName.parse(name, viewer.namespace())));
     }
 }

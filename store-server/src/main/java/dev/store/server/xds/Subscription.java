@@ -1,8 +1,10 @@
 package dev.store.server.xds;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -11,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +29,10 @@ final class Subscription {
     private final Map<String, Followed> items = new LinkedHashMap<>();
     private final Set<Followed> due = new LinkedHashSet<>();
     private final List<String> removed = new ArrayList<>();
+
+    /** The parts of rejected responses, each to be sent again in a response of its own. */
+    private final Deque<List<Followed>> retries = new ArrayDeque<>();
+
     private boolean owed;
 
     /**
@@ -34,8 +41,9 @@ final class Subscription {
      * @param shapes new or changed ones; all there are if the client is to be told of all
      * @param changed those of them that are new or changed
      * @param removed names of those that are gone
+     * @param items the subscriptions of the new or changed resources
      */
-    record Update(List<Shape> shapes, List<Shape> changed, List<String> removed) {
+    record Update(List<Shape> shapes, List<Shape> changed, List<String> removed, List<Followed> items) {
         /** The revision that is shown, where the views had reached one before: they say so a moment after they show it. */
         long revision(long reached) {
             return shapes.stream().mapToLong(shape -> shape.origin().revision()).reduce(reached, Math::max);
@@ -137,6 +145,42 @@ final class Subscription {
         }
     }
 
+    /** Whether the client still follows a resource. */
+    boolean contains(Followed item) {
+        return items.get(item.name().written()) == item;
+    }
+
+    /** Sends resources again, apart from all others. */
+    void retry(List<Followed> lost) {
+        retries.add(List.copyOf(lost));
+    }
+
+    /** Reports again that resources are gone. */
+    void retryRemoval(List<String> names) {
+        names.stream().filter(name -> !items.containsKey(name)).forEach(removed::add);
+    }
+
+    boolean hasRetries() {
+        return !retries.isEmpty();
+    }
+
+    /** The next part of a rejected response; null if there is none. */
+    @Nullable
+    Update nextRetry() {
+        while (!retries.isEmpty()) {
+            List<Followed> again = retries.remove().stream()
+                    .filter(item -> contains(item) && item.sent() != null)
+                    .toList();
+            List<Shape> shapes = again.stream()
+                    .flatMap(item -> Stream.ofNullable(item.sent()))
+                    .toList();
+            if (!again.isEmpty()) {
+                return new Update(shapes, shapes, List.of(), again);
+            }
+        }
+        return null;
+    }
+
     /** Whether something may have changed that the client was not told yet. */
     boolean isDue() {
         return !due.isEmpty();
@@ -144,7 +188,7 @@ final class Subscription {
 
     /** One may have changed. */
     void changed(Followed item) {
-        if (items.get(item.name().written()) == item) {
+        if (contains(item)) {
             due.add(item);
         }
     }
@@ -163,6 +207,7 @@ final class Subscription {
     @Nullable
     Update next(boolean whole, Function<Followed, @Nullable Shape> resources) {
         List<Shape> changed = new ArrayList<>();
+        List<Followed> changedItems = new ArrayList<>();
         int bytes = 0;
         for (Iterator<Followed> items = due.iterator(); items.hasNext() && (whole || bytes <= PART_BYTES); ) {
             Followed item = items.next();
@@ -175,6 +220,7 @@ final class Subscription {
             Shape sent = item.sent();
             if (sent == null || !sent.version().equals(now.version())) {
                 changed.add(now);
+                changedItems.add(item);
                 bytes += now.sizeBytes();
             }
             // Also where it looks the same: so the newest one is kept, which others are given too.
@@ -186,6 +232,6 @@ final class Subscription {
         owed = false;
         List<String> gone = List.copyOf(removed);
         removed.clear();
-        return new Update(whole ? sent() : changed, changed, gone);
+        return new Update(whole ? sent() : changed, changed, gone, List.copyOf(changedItems));
     }
 }

@@ -3,6 +3,8 @@ package dev.store.server.xds;
 import com.google.protobuf.Any;
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.Message;
+import com.google.protobuf.Struct;
+import com.google.protobuf.Value;
 import com.google.protobuf.util.Durations;
 import dev.store.api.v1.Encryption;
 import dev.store.api.v1.Port;
@@ -10,6 +12,7 @@ import dev.store.api.v1.TrafficPolicy;
 import dev.store.server.records.KnownService;
 import dev.store.server.xds.v3.CertificateProviderPluginInstance;
 import dev.store.server.xds.v3.CertificateValidationContext;
+import dev.store.server.xds.v3.Cluster;
 import dev.store.server.xds.v3.CommonTlsContext;
 import dev.store.server.xds.v3.ConfigSource;
 import dev.store.server.xds.v3.DownstreamTlsContext;
@@ -31,7 +34,32 @@ final class TlsForm {
 
     private static final String SOCKET = "envoy.transport_sockets.tls";
 
+    private static final Struct TLS_ONLY = Struct.newBuilder()
+            .putFields("tls", Value.newBuilder().setBoolValue(true).build())
+            .build();
+
+    /** Marks an endpoint for {@link #forTlsOnlyPorts}. */
+    static final dev.store.server.xds.v3.Metadata TLS_ONLY_ENDPOINT = dev.store.server.xds.v3.Metadata.newBuilder()
+            .putFilterMetadata("envoy.transport_socket_match", TLS_ONLY)
+            .build();
+
     private TlsForm() {}
+
+    /**
+     * Lets a proxy call the instances that have only a TLS port, although the policy asks for no TLS. Without a policy there is no CA
+     * and no name to verify, so the instance is trusted as far as a plaintext instance is.
+     */
+    static Cluster.TransportSocketMatch forTlsOnlyPorts(boolean http2) {
+        UpstreamTlsContext.Builder tls = UpstreamTlsContext.newBuilder();
+        if (http2) {
+            tls.getCommonTlsContextBuilder().addAlpnProtocols("h2");
+        }
+        return Cluster.TransportSocketMatch.newBuilder()
+                .setName("tls")
+                .setMatch(TLS_ONLY)
+                .setTransportSocket(socket(tls.build()))
+                .build();
+    }
 
     /** Whether a client calls the instances of a cluster with TLS. */
     static boolean isCalled(ResourceName name, Subject subject, Viewer viewer) {

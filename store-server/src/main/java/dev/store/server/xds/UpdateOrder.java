@@ -31,11 +31,16 @@ final class UpdateOrder {
             return false;
         }
         Exchange endpoints = exchanges.get(ResourceKind.ENDPOINTS);
-        boolean asked = !clusters.refusal().isEmpty()
+        boolean asked = clusters.hasRefused()
                 || (endpoints == null
                         ? clusters.subscription().size() == 0
-                        : clusters.subscription().names().stream().allMatch(name -> isAsked(endpoints, name)));
-        return !clusters.isSettled() || !asked || (endpoints != null && !endpoints.isSettled());
+                        : clusters.subscription().names().stream()
+                                .allMatch(name -> isAsked(endpoints, name) || clusters.hasRejected(name)));
+        // One route table is in flight at a time, so that a rejection is attributed to the right policies.
+        return !exchange.isSettled()
+                || !clusters.isSettled()
+                || !asked
+                || (endpoints != null && !endpoints.isSettled());
     }
 
     private static boolean isAsked(Exchange endpoints, String cluster) {
@@ -51,7 +56,7 @@ final class UpdateOrder {
             return exchanges.values().stream().allMatch(Exchange::isSettled);
         }
         return routes.isSettled()
-                && routes.refusal().isEmpty()
+                && !routes.hasRefused()
                 && !routes.subscription().isDue();
     }
 

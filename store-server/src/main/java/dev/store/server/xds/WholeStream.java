@@ -36,15 +36,13 @@ final class WholeStream extends ProxyStream<DiscoveryRequest, DiscoveryResponse>
         }
         Exchange exchange = exchange(kind);
         if (!request.getResponseNonce().isEmpty()) {
-            if (request.hasErrorDetail()) {
-                refused(exchange, request.getErrorDetail().getMessage());
-            }
+            answered(
+                    exchange,
+                    request.getResponseNonce(),
+                    request.hasErrorDetail() ? request.getErrorDetail().getMessage() : null);
             if (!exchange.isLast(request.getResponseNonce())) {
                 // The client has not seen the last answer yet, and will say once more what it follows.
                 return;
-            }
-            if (!request.hasErrorDetail()) {
-                exchange.acknowledged();
             }
         }
         follow(exchange, request.getResourceNamesList());
@@ -94,9 +92,8 @@ final class WholeStream extends ProxyStream<DiscoveryRequest, DiscoveryResponse>
         if (update == null) {
             return null;
         }
-        String nonce = nextNonce();
         long revision = update.revision(reached);
-        exchange.sent(nonce, revision);
+        String nonce = sent(exchange, update, revision, kind.isWhole());
         DiscoveryResponse.Builder answer = answer(kind.url(), nonce, revision);
         update.shapes().forEach(shape -> answer.addResources(shape.resource()));
         return answer.build();

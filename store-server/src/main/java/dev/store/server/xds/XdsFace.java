@@ -12,6 +12,7 @@ import dev.store.server.steering.TrafficPolicies;
 import dev.store.server.tls.HandedCertificates;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
@@ -85,7 +86,9 @@ public final class XdsFace implements Face {
     @Override
     public List<String> problems() {
         HandedCertificates handed = certificates;
-        return handed == null ? List.of() : handed.problems();
+        List<String> problems = new ArrayList<>(handed == null ? List.of() : handed.problems());
+        problems.addAll(Rejection.summarize(proxies.all()));
+        return problems;
     }
 
     @Override

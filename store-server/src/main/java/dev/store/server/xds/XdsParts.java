@@ -25,7 +25,7 @@ record XdsParts(
         /** The revision that all views show. */
         long reached();
 
-        /** Completes once they show at least this one. */
+        /** Completes once they show everything that a client with this revision can have seen in this cluster. */
         CompletableFuture<Long> atLeast(long revision);
     }
 }

@@ -40,8 +40,8 @@ class PolicyRuleFuzzTest {
         PolicyRule rule = new PolicyRule(ConfigFace.trees());
         Fuzz.damage(SAMPLES, text -> {
             try {
-                TrafficPolicy policy =
-                        rule.read("payments", ConfigType.CONFIG_TYPE_YAML, ByteString.copyFromUtf8(text));
+                TrafficPolicy policy = rule.readDraft(
+                        "payments", ConfigType.CONFIG_TYPE_YAML, ByteString.copyFromUtf8(text), note -> {});
                 assertThat(TrafficPolicy.parseFrom(policy.toByteString())).isEqualTo(policy);
                 assertThat(new RouteMatching(policy).steps(() -> "/aab")).hasSizeLessThanOrEqualTo(2);
             } catch (StoreException e) {

@@ -102,6 +102,44 @@ class TrafficServiceTest extends OneNode {
     }
 
     @Test
+    void aRouteToAnotherServiceContinuesWithThatServicesPolicy() {
+        register("old", "1");
+        register("new", "2");
+        publish(CANARY);
+        String gateway = name() + "-gateway";
+        var unused = config().publish(ConfigPublishRequest.newBuilder()
+                .addDrafts(ConfigDraft.newBuilder()
+                        .setKey(key().toBuilder().setName(gateway))
+                        .setType(ConfigType.CONFIG_TYPE_YAML)
+                        .setContent(ByteString.copyFromUtf8(
+                                "routes: [{match: {pathPrefix: /shop}, rewrite: {path: /}, target: {service: " + name()
+                                        + "}}]")))
+                .build());
+        Iterator<TrafficWatchResponse> watch = traffic()
+                .watch(TrafficWatchRequest.newBuilder().addServices(gateway).build());
+
+        TrafficExplainResponse explained = traffic()
+                .explain(TrafficExplainRequest.newBuilder()
+                        .setService(gateway)
+                        .setPath("/shop/pay")
+                        .build());
+        assertThat(explained.getDestinationsList())
+                .extracting(TrafficDestination::getWeight)
+                .containsExactly(95, 5);
+        assertThat(explained.getRules().getTimeoutMs()).isEqualTo(2_000);
+        assertThat(explained.getNotesList()).contains("the call continues with route split of " + name());
+        assertThat(watch.next().getPolicies(0).getResolved().toString()).contains("canary@" + name());
+        publish("timeout: 1s");
+        assertThat(watch.next()
+                        .getPolicies(0)
+                        .getResolved()
+                        .getRoutes(0)
+                        .getRules()
+                        .getTimeoutMs())
+                .isEqualTo(1_000);
+    }
+
+    @Test
     void whatIsNoPolicyIsNotPublishedThere() {
         assertThatThrownBy(() -> publish("timeout: fast"))
                 .satisfies(failure ->

@@ -14,6 +14,7 @@ import dev.store.server.xds.v3.DeltaDiscoveryRequest;
 import dev.store.server.xds.v3.DeltaDiscoveryResponse;
 import dev.store.server.xds.v3.DiscoveryRequest;
 import dev.store.server.xds.v3.DiscoveryResponse;
+import dev.store.server.xds.v3.RouteConfiguration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -128,6 +129,32 @@ class AdsServiceTest extends OneNode {
         assertThat(again.next().getResourcesList()).hasSize(1).allMatch(resource -> resource.getName()
                 .equals("e"));
         again.leave();
+    }
+
+    @Test
+    void aClientThatHasSeenALaterRevisionOfAnotherClusterIsServed() throws Exception {
+        var client = ScriptedClient.whole(node().channel());
+        client.send(ScriptedClient.ask(ResourceKind.CLUSTER, "x").toBuilder()
+                .setVersionInfo("5000000")
+                .build());
+
+        assertThat(client.next().getResourcesCount()).isOne();
+        client.leave();
+    }
+
+    @Test
+    void aTargetWithAPortNumberMeansTheService() throws Exception {
+        register("g", "1");
+        register("h:80", "1");
+        var client = ScriptedClient.whole(node().channel());
+        client.send(ScriptedClient.ask(ResourceKind.ROUTES, "g:8080", "h:80"));
+
+        assertThat(client.next().getResourcesList())
+                .map(any -> ScriptedClient.as(RouteConfiguration.class, any))
+                .map(routes -> routes.getName() + " "
+                        + routes.getVirtualHosts(0).getRoutes(0).getRoute().getCluster())
+                .containsExactly("g:8080 g", "h:80 h:80");
+        client.leave();
     }
 
     @Test

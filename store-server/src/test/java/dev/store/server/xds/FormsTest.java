@@ -22,7 +22,9 @@ import dev.store.server.xds.v3.Route;
 import dev.store.server.xds.v3.TokenBucket;
 import dev.store.server.xds.v3.VirtualHost;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Resources as they are made of services and policies. */
@@ -266,6 +268,51 @@ class FormsTest {
 
         assertThat(CalledPort.of(both, "", GRPC, false)).isEqualTo(plain);
         assertThat(CalledPort.of(both, "", GRPC, true)).isEqualTo(encrypted);
+    }
+
+    @Test
+    void aStoredMatchThatClientsWouldRejectIsLeftOut() throws Exception {
+        String json = "{name: files, matches: [{path_regex: '(/[a-z]{1,64}){1,20}'}, {path: '/a'}]}";
+
+        assertThat(List.of(route(PROXY, json), route(GRPC, json)))
+                .allMatch(first -> first.getMatch().getPath().equals("/a"));
+    }
+
+    @Test
+    void theListenerAndItsRateLimitsAreValidForEnvoy() {
+        Scope scope = new Scope(PROXY, "", List.of(), "127.0.0.1:1", List.of());
+        TrafficRateLimit limit = TrafficRateLimit.newBuilder().setRequests(5).build();
+        Any listener = Any.pack(OutboundForm.listener(scope));
+        Any filter = Any.pack(RateLimitFilters.configuration("filter", new TreeMap<>(Map.of("default/shop", limit))));
+
+        assertThat(List.of(listener, filter)).flatMap(EnvoyRules::broken).isEmpty();
+        assertThat(ResourceText.of(listener)).contains("\"stream_idle_timeout\":\"0s\"", "\"normalize_path\":true");
+        assertThat(ResourceText.of(filter)).contains("default/shop");
+    }
+
+    @Test
+    void allMatchesOfARouteShareOneBucket() throws Exception {
+        TrafficPolicy policy = policy(
+                "{routes: [{name: login, matches: [{path: '/a'}, {path: '/b'}], rules: {rate_limit: {requests: 5}}}]}");
+        List<Route> routes = new RouteForm(name("shop"), new Subject(service(), policy), PROXY).routes("shop");
+
+        assertThat(routes.subList(0, 2))
+                .allMatch(route -> ResourceText.of(Any.pack(route)).contains("\"bucket\":\"default/shop/login\""));
+    }
+
+    @Test
+    void aProxySendsGrpcCallsToTheGrpcPort() {
+        KnownService service = service(instance("127.0.0.1", "a", 0));
+        Subject subject = new Subject(service, TrafficPolicy.getDefaultInstance());
+        ResourceName grpc = name(name("shop").cluster("shop", "", CalledPort.hasSeparateGrpcPort(service)));
+
+        assertThat(EndpointForm.of(grpc, subject, subject, PROXY, host -> host).getEndpointsList())
+                .extracting(FormsTest::port)
+                .containsOnly(90);
+        assertThat(endpoints(PROXY, subject.policy(), instance("127.0.0.1", "a", 0))
+                        .getEndpointsList())
+                .extracting(FormsTest::port)
+                .containsOnly(80);
     }
 
     private static int port(LocalityLbEndpoints place) {

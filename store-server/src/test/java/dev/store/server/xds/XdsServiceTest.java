@@ -153,6 +153,19 @@ class XdsServiceTest extends OneNode {
     }
 
     @Test
+    void membersAreAlsoListedAsOneTargetSoThatARunningClientFailsOver() {
+        XdsBootstrapRequest.Builder request = XdsBootstrapRequest.newBuilder()
+                .setType(XdsClientType.XDS_CLIENT_TYPE_GRPC)
+                .addEndpoints("127.0.0.1:1")
+                .addEndpoints("127.0.0.1:2");
+
+        assertThat(bootstrap(request.clone()))
+                .containsSubsequence("\"ipv4:127.0.0.1:1,127.0.0.1:2\"", "\"127.0.0.1:1\"", "\"127.0.0.1:2\"");
+        assertThat(bootstrap(request.clone().setSeparateMembers(true))).doesNotContain("ipv4:");
+        assertThat(bootstrap(request.clone().setCaFile("/ca.pem"))).doesNotContain("ipv4:");
+    }
+
+    @Test
     void aFileForNobodyIsRefused() {
         assertThatThrownBy(() -> {
                     var unused = xds().bootstrap(XdsBootstrapRequest.getDefaultInstance());
