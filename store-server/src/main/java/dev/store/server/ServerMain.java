@@ -24,8 +24,13 @@ public final class ServerMain {
 
     /** Runs the command; a node that was started keeps the process alive until it is stopped. */
     public static void main(String[] arguments) {
+        launch(List.of(arguments), System.getenv());
+    }
+
+    /** The same with another environment, for start-up training, which must not use the settings of the user's node. */
+    public static void launch(List<String> arguments, Map<String, String> environment) {
         DnsCache.shorten();
-        ExitCode code = new ServerMain(System.out, System.err, System.getenv()).run(List.of(arguments));
+        ExitCode code = new ServerMain(System.out, System.err, environment).run(arguments);
         System.out.flush();
         if (code != ExitCode.OK) {
             System.exit(code.code());

@@ -57,7 +57,7 @@ final class TrainingCluster {
                 settings(follower).entrySet().stream()
                         .map(setting -> setting.getKey() + ": \"" + setting.getValue() + "\"")
                         .toList());
-        ServerMain.main(new String[] {"server", "--config", settings.toString()});
+        ServerMain.launch(List.of("server", "--config", settings.toString()), Map.of());
         return clientEndpoint(follower);
     }
 

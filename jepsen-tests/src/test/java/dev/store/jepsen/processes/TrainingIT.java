@@ -1,0 +1,37 @@
+package dev.store.jepsen.processes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.jepsen.cluster.Distribution;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The launcher runs the start-up training in the environment of the user's node. */
+@Tag("long")
+@Timeout(600)
+class TrainingIT {
+    @Test
+    void trainingDoesNotOpenTheDataDirectoryThatTheEnvironmentNames(@TempDir Path folder) {
+        Path data = folder.resolve("data");
+        List<String> java = List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                Distribution.find().layout().resolve("lib/server") + "/*");
+
+        try (ForeignCommand training = new ForeignCommand(java, folder, Map.of("STORE_NODE_DATA", data.toString()))) {
+            assertThat(training.run(
+                                    "dev.store.server.training.Training",
+                                    folder.resolve("training").toString())
+                            .output())
+                    .contains("trained");
+        }
+
+        assertThat(data).doesNotExist();
+    }
+}
