@@ -74,6 +74,7 @@ final class AgentRoutes {
                     }
                     return byId(own, "CheckID", () -> owners.stream()
                             .flatMap(state -> outputs.checks(permissions.namespace(), state).stream())
+                            .filter(check -> !ShownChecks.id(check).equals(Nodes.CHECK))
                             .filter(filter));
                 }));
     }

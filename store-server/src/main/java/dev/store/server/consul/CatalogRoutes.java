@@ -31,30 +31,24 @@ final class CatalogRoutes {
         routes.get("catalog/services", CatalogRoutes::names)
                 .get("catalog/nodes", CatalogRoutes::nodes)
                 .get("catalog/service/", ask -> service(ask, "catalog", FilterType.ROW, Shown::row))
-                .getPublic("catalog/connect/", CatalogRoutes::none)
+                .get("catalog/connect/", ask -> service(ask, "catalog/connect", FilterType.ROW, Shown::row))
                 .get("catalog/node/", ask -> node(ask, false))
                 .get("catalog/node-services/", ask -> node(ask, true))
                 .put("catalog/register", CatalogWrites::register)
                 .put("catalog/deregister", CatalogWrites::deregister)
                 .get("health/service/", ask -> service(ask, "health", FilterType.HEALTH, Shown::health))
-                .getPublic("health/connect/", CatalogRoutes::none)
+                .get("health/connect/", ask -> service(ask, "health/connect", FilterType.HEALTH, Shown::health))
                 .get("health/checks/", CatalogRoutes::checksOfService)
                 .get("health/node/", CatalogRoutes::checksOfNode)
                 .get("health/state/", CatalogRoutes::checksInState);
-    }
-
-    /** No service supports Connect, so the list is always empty, and a blocking query waits for its whole time. */
-    private static CompletableFuture<Answer> none(Ask ask) {
-        ask.name("service name");
-        return Waits.answer(ask, (index, changed) -> {}, (read, known) -> Answer.json(Json.array())
-                .now());
     }
 
     private CompletableFuture<Answer> service(
             Ask ask, String route, FilterType type, Function<Shown, ObjectNode> form) {
         String service = ask.name("service name");
         Filter filter = Filter.of(ask, type);
-        boolean passing = route.equals("health") && ask.params().isTrue("passing");
+        boolean connect = route.endsWith("/connect");
+        boolean passing = route.startsWith("health") && ask.params().isTrue("passing");
         List<String> tags = ask.params().texts("tag");
         WrittenLists.Asked asked = new WrittenLists.Asked(route, ask.namespace(), service, passing);
         Waits.Query query =
@@ -64,6 +58,7 @@ final class CatalogRoutes {
                                     .thenComparing(Shown.ORDER))
                             .map(Shown::new)
                             .filter(shown -> shown.hasTags(tags) && (!passing || shown.isPassing()))
+                            .filter(shown -> !connect || shown.isConnectNative())
                             .map(form)
                             .filter(filter));
                     return WrittenLists.isPlain(ask, service) ? written.keep(ask, asked, found, answer) : answer.now();

@@ -128,8 +128,13 @@ final class CatalogWrites {
             return present;
         }
         String address = Json.text(body, "Address");
+        if (address.isEmpty() && Json.flag(body, "SkipNodeUpdate")) {
+            // Consul creates the node without an address, but the registry needs one.
+            address = Json.text(Json.part(body, "Service"), "Address");
+        }
         if (address.isEmpty()) {
-            throw ConsulException.badRequest("Must provide Address, unless SkipNodeUpdate is set and the node exists");
+            throw ConsulException.badRequest(
+                    "Must provide Address, unless SkipNodeUpdate is set and the node exists or the service has an address");
         }
         if (present != null
                 && !id.isEmpty()

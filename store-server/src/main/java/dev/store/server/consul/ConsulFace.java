@@ -16,7 +16,7 @@ public final class ConsulFace implements Face {
 
     @Override
     public void open(Core core, Ports ports) {
-        LocalMember member = new LocalMember(core, services);
+        LocalMember member = new LocalMember(core);
         SessionMonitor monitor = new SessionMonitor(core, new SessionInvalidator(core, services, member));
         monitor.start(services);
         ports.http()

@@ -148,7 +148,8 @@ final class Json {
                 ? GoDuration.parse(given.asText())
                 : given.canConvertToLong() && given.asLong() >= 0 ? Duration.ofNanos(given.asLong()) : null;
         if (duration == null) {
-            throw wrong(name, given, "a duration such as \"10s\"");
+            throw ConsulException.badRequest("Request decode failed: " + name + ": invalid duration "
+                    + safe(given.toString()) + " (expected: a duration such as \"10s\")");
         }
         return duration;
     }

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 final class KeyTxn {
     private final Ask ask;
     private final List<KeyOp> ops = new ArrayList<>();
+    private final List<CatalogGet> catalogGets = new ArrayList<>();
     private final SortedMap<Integer, List<ObjectNode>> results = new TreeMap<>();
     private final SortedMap<Integer, String> errors = new TreeMap<>();
 
@@ -49,7 +50,9 @@ final class KeyTxn {
         if (!missingKeys.isEmpty()) {
             return response(missingKeys).now();
         }
-        return KeyEdit.run(ask, ops, errors.isEmpty() ? KeyEdit.Mode.TRANSACTION : KeyEdit.Mode.DRY_RUN)
+        return readCatalog()
+                .thenCompose(read ->
+                        KeyEdit.run(ask, ops, errors.isEmpty() ? KeyEdit.Mode.TRANSACTION : KeyEdit.Mode.DRY_RUN))
                 .thenApply(done -> {
                     errors.putAll(done.errors());
                     done.results()
@@ -62,10 +65,31 @@ final class KeyTxn {
                 });
     }
 
+    /** The catalog is read before the keys, and not in the same atomic step. */
+    private CompletableFuture<?> readCatalog() {
+        if (catalogGets.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return ask.backend()
+                .requireAllServices(ask)
+                .thenCompose(permissions -> ask.member().withFreshServices(ask, () -> catalogGets.stream()
+                        .map(get -> get.find(ask))
+                        .toList()))
+                .thenAccept(found -> {
+                    for (int i = 0; i < found.size(); i++) {
+                        CatalogGet get = catalogGets.get(i);
+                        found.get(i)
+                                .ifPresentOrElse(
+                                        json -> results.put(get.position(), List.of(json)),
+                                        () -> errors.put(get.position(), get.missing()));
+                    }
+                });
+    }
+
     private void add(int position, JsonNode op) {
         if (Json.field(op, "KV").isMissingNode()) {
-            throw ConsulException.badRequest("operation " + position + ": " + Json.shown(op.toString())
-                    + " is not offered; use KV operations, and change nodes, services and checks through /v1/catalog");
+            catalogGets.add(CatalogGet.parse(ask, position, op));
+            return;
         }
         JsonNode kv = Json.part(op, "KV");
         ask.requireOwnScope(kv);

@@ -18,7 +18,6 @@ import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.server.face.Core;
-import dev.store.server.records.KnownServices;
 import dev.store.server.records.RecordCommand;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Reads lock state directly from this member, for routes whose caller may not be allowed to read it. The routes use it only to build
@@ -45,10 +44,7 @@ final class LocalMember {
 
     private final Core core;
 
-    private final KnownServices services;
-
-    LocalMember(Core core, KnownServices services) {
-        this.services = services;
+    LocalMember(Core core) {
         this.core = core;
     }
 
@@ -126,12 +122,11 @@ final class LocalMember {
         return delay.compareTo(IMMEDIATE) < 0 ? ended : CompletableFuture.completedFuture(null);
     }
 
-    /** Computes something from a linearizable read of the checks. Those of services that the caller may not know are missing. */
-    <T> CompletableFuture<T> fromHealth(Ask ask, Permissions permissions, Function<NodeHealth, T> compute) {
-        NodeHealth health = new NodeHealth(services, permissions.namespace(), permissions::knows);
+    /** Computes something on the read pool, after a linearizable read of the services. */
+    <T> CompletableFuture<T> withFreshServices(Ask ask, Supplier<T> compute) {
         return ask.onEventLoop(core.records()
                 .fresh(ReadOptions.getDefaultInstance())
-                .thenCompose(revision -> core.reads().pool().submit(() -> compute.apply(health))));
+                .thenCompose(revision -> core.reads().pool().submit(compute)));
     }
 
     /** The Raft state of this member, in the sections and with the names of {@code consul info}. */

@@ -30,13 +30,14 @@ final class NodeHealth {
             return Optional.of("Missing node registration");
         }
         Map<String, Boolean> checks = nodes.computeIfAbsent(lower(session.node()), this::read);
-        for (String id : session.checks().fallibleIds()) {
+        for (String id : session.checks().ids()) {
+            // Only a catalog registration can fail serfHealth.
             Boolean critical = checks.get(lower(id));
             String shown = Json.shown(id).replace('"', '\'');
-            if (critical == null) {
+            if (critical == null && !id.equalsIgnoreCase(Nodes.CHECK)) {
                 return Optional.of("Missing check " + shown + " registration");
             }
-            if (critical) {
+            if (Boolean.TRUE.equals(critical)) {
                 return Optional.of("Check " + shown + " is in critical state");
             }
         }

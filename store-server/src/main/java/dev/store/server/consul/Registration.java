@@ -16,11 +16,12 @@ import java.util.TreeMap;
 /** Translates a Consul service definition, without its checks, into an instance of the registry. */
 final class Registration {
     private static final String COMMON =
-            "ID Tags Address TaggedAddresses Meta Port Weights EnableTagOverride Namespace Partition";
+            "ID Tags Address TaggedAddresses Meta Port Weights EnableTagOverride Connect Namespace Partition";
     private static final Set<String> AGENT_FIELDS = Json.names(COMMON + " Name Check Checks Token");
     private static final Set<String> CATALOG_FIELDS =
             Json.names(COMMON + " Service Check Checks Datacenter ContentHash CreateIndex ModifyIndex");
     private static final Set<String> WEIGHT_FIELDS = Json.names("Passing Warning");
+    private static final Set<String> CONNECT_FIELDS = Json.names("Native");
     private static final Set<String> ADDRESS_FIELDS = Json.names("Address Port");
     private static final Set<String> UNSPECIFIED_ADDRESSES = Set.of("0.0.0.0", "::", "[::]");
     private static final Set<String> PROTOCOLS = Set.of("http", "https", "http2", "h2c", "grpc", "grpcs", "tcp");
@@ -83,10 +84,22 @@ final class Registration {
         meta(instance, service);
         endpoint(instance, service, nodeAddress);
         taggedAddresses(instance, service);
+        connect(instance, Json.part(service, "Connect"));
         if (Json.flag(service, "EnableTagOverride")) {
             instance.putAdapterFields(StoredFields.TAG_OVERRIDE, "true");
         }
         return instance;
+    }
+
+    /** An empty {@code SidecarService} asks for a proxy with default settings, so it is not a zero value. */
+    private static void connect(Instance.Builder instance, JsonNode connect) {
+        if (!Json.field(connect, "SidecarService").isMissingNode()) {
+            throw ConsulException.badRequest("Connect.SidecarService: Store has no Connect proxies; leave it out");
+        }
+        Json.requireKnown(connect, CONNECT_FIELDS);
+        if (Json.flag(connect, "Native")) {
+            instance.putAdapterFields(StoredFields.CONNECT_NATIVE, "true");
+        }
     }
 
     private static void endpoint(Instance.Builder instance, JsonNode service, String nodeAddress) {

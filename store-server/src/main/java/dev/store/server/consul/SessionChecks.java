@@ -75,7 +75,7 @@ record SessionChecks(ObjectNode fields, boolean endsWithNode) {
         return ids;
     }
 
-    /** The ids without {@code serfHealth}, which never fails. */
+    /** The ids without {@code serfHealth}, which passes for every host. */
     List<String> fallibleIds() {
         return ids().stream().filter(id -> !id.equalsIgnoreCase(Nodes.CHECK)).toList();
     }

@@ -59,7 +59,9 @@ final class SessionRoutes {
         return (hasChecks
                         ? ask.backend().requireSomeService(ask)
                         : ask.backend().permissions(ask))
-                .thenCompose(permissions -> ask.member().fromHealth(ask, permissions, health -> {
+                .thenCompose(permissions -> ask.member().withFreshServices(ask, () -> {
+                    NodeHealth health =
+                            new NodeHealth(ask.backend().services(), permissions.namespace(), permissions::knows);
                     health.problem(session).ifPresent(problem -> {
                         throw new ConsulException(500, problem);
                     });

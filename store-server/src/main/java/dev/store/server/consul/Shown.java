@@ -57,6 +57,14 @@ final class Shown {
         return !instance.getDraining() && state.getStatus() == HealthStatus.HEALTH_STATUS_PASSING;
     }
 
+    boolean isConnectNative() {
+        return fields.containsKey(StoredFields.CONNECT_NATIVE);
+    }
+
+    private ObjectNode connect() {
+        return isConnectNative() ? Json.object().put("Native", true) : Json.object();
+    }
+
     private String address() {
         return fields.getOrDefault(Instances.CONSUL_ADDRESS, instance.getAddress());
     }
@@ -129,6 +137,9 @@ final class Shown {
         addTaggedAddresses(json, "TaggedAddresses");
         json.set("Meta", meta());
         json.put("Port", port()).set("Weights", weights());
+        if (isConnectNative()) {
+            json.set("Connect", connect());
+        }
         return json.put("EnableTagOverride", fields.containsKey(StoredFields.TAG_OVERRIDE))
                 .put("Datacenter", Nodes.DATACENTER);
     }
@@ -137,7 +148,7 @@ final class Shown {
     ObjectNode service() {
         ObjectNode json = agentService().set("Meta", metaOrNull());
         json.set("Proxy", noProxy());
-        json.putObject("Connect");
+        json.set("Connect", connect());
         return json.put("CreateIndex", state.getCreateRevision()).put("ModifyIndex", state.getModRevision());
     }
 
@@ -154,7 +165,7 @@ final class Shown {
         json.put("ServicePort", port())
                 .put("ServiceEnableTagOverride", fields.containsKey(StoredFields.TAG_OVERRIDE))
                 .set("ServiceProxy", noProxy());
-        json.putObject("ServiceConnect");
+        json.set("ServiceConnect", connect());
         return json.put("CreateIndex", state.getCreateRevision()).put("ModifyIndex", state.getModRevision());
     }
 

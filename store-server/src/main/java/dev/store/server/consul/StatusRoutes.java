@@ -85,7 +85,10 @@ final class StatusRoutes {
                     .put("Name", member.getName())
                     .put("Addr", member.getRaftEndpoint().substring(0, Math.max(0, colon)))
                     .put("Port", Integer.parseInt(member.getRaftEndpoint().substring(colon + 1)));
-            json.putObject("Tags").put("role", "consul").put("dc", Nodes.DATACENTER);
+            json.putObject("Tags")
+                    .put("role", "consul")
+                    .put("dc", Nodes.DATACENTER)
+                    .put("build", VERSION);
             // 1 is alive, 4 has failed.
             json.put("Status", member.getReachable() ? 1 : 4);
         }

@@ -29,6 +29,9 @@ final class StoredFields {
     static final String TAGGED_ADDRESSES = "consul.taggedAddresses";
     static final String TAG_OVERRIDE = "consul.enableTagOverride";
 
+    /** Marks a service that was registered with {@code Connect.Native}. */
+    static final String CONNECT_NATIVE = "consul.connectNative";
+
     /** Marks a port that was taken from the URL in {@code Address}, so that {@code Port} is 0. */
     static final String PORT_FROM_URL = "consul.portFromUrl";
 

@@ -289,6 +289,22 @@ class ConsulKeysTest extends OneNode {
     }
 
     @Test
+    void aTransactionReadsButDoesNotChangeTheCatalog() {
+        String node = "{\"Node\":{\"Verb\":\"get\",\"Node\":{\"Node\":\"" + name() + "\"}}}";
+        assertThat(txn(List.of(op("set", ""), node)).status()).isEqualTo(409);
+        assertThat(consul.get(key).status()).isEqualTo(404);
+
+        consul.put("catalog/register", "{\"Node\":\"" + name() + "\",\"Address\":\"127.0.0.9\"}");
+
+        assertThat(txn(List.of(op("set", ""), node))
+                        .json()
+                        .at("/Results/1/Node/Address")
+                        .asText())
+                .isEqualTo("127.0.0.9");
+        assertThat(txn(List.of(node.replace("get", "delete"))).body()).startsWith("Node.Verb");
+    }
+
+    @Test
     void getTreeReturnsTheWholeTreeOrAnError() {
         String value = "x".repeat(500_000);
         IntStream.range(0, 3).forEach(i -> consul.put(key + "/" + i, value));

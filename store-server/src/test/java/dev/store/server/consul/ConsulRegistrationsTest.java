@@ -254,10 +254,22 @@ class ConsulRegistrationsTest extends OneNode {
     }
 
     @Test
+    void theConnectRoutesListTheInstancesThatAreConnectNative() {
+        put("agent/service/register", "{'Name':'w','ID':'plain'}");
+        put(
+                "catalog/register",
+                "{'Node':'new','SkipNodeUpdate':true,'Service':{'Service':'w','Address':'127.0.0.9','Connect':{'Native':true}}}");
+
+        assertThat(get("catalog/connect/w").json().findValuesAsText("Node")).containsExactly("new");
+        assertThat(get("health/connect/w").json().findValuesAsText("Native")).containsExactly("true");
+        assertThat(get("catalog/service/w").json()).hasSize(2);
+    }
+
+    @Test
     void aFieldThatStoreDoesNotImplementIsRefusedByName() {
         for (String field : List.of(
                 "'Kind':'connect-proxy'",
-                "'Connect':{'Native':true}",
+                "'Connect':{'SidecarService':{}}",
                 "'SocketPath':'/s'",
                 "'Check':{'UDP':'localhost:1','Interval':'1s'}",
                 "'Namespace':'other'")) {

@@ -115,9 +115,11 @@ class CatalogIT {
                 "'Weights':{'Passing':65535,'Warning':7},'EnableTagOverride':true",
                 "'Address':'127.0.0.2','TaggedAddresses':{'wan':{'Address':'127.0.0.3','Port':81}}",
                 "'check':{'ttl':'1h','name':'named','notes':'n','checkid':'with space'},'enable_tag_override':true",
+                "'Connect':{'Native':true}",
                 "'Connect':{},'Proxy':null,'Kind':'','Token':'t'")) {
             both.register("{'Name':'w'," + fields + "}");
             both.getAll("w");
+            both.get(List.of("catalog/connect/w", "health/connect/w"));
             both.put("agent/service/deregister/w", "");
         }
         for (String id : List.of("demo/p1", "a b", "a#b", "[a]", "a+b", "a%b?", "ü", "x".repeat(300))) {
@@ -286,7 +288,7 @@ class CatalogIT {
     void whatStoreCannotDoIsRefusedByName() {
         String check = "{'Name':'w','Check':{'Interval':'1h',";
         both.refused("check-target", REGISTER, check + "'TCP':'127.0.0.2:1'},'Address':'127.0.0.3'}", "TCP");
-        both.refused("connect-and-scripts", REGISTER, "{'Name':'c','Connect':{'Native':true}}", "Connect");
+        both.refused("connect-and-scripts", REGISTER, "{'Name':'c','Kind':'mesh-gateway','Port':1}", "Kind");
         both.refused("connect-and-scripts", REGISTER, check + "'Args':['true']}}", "Args");
         both.refused("registration-limits", REGISTER, "{'Name':'a b'}", "Name");
         both.refused("registration-limits", REGISTER, "{'Name':'w','Port':70000}", "Port");
@@ -298,6 +300,11 @@ class CatalogIT {
 
     @Test
     void theOtherListedDifferencesStillHold() {
+        both.put(
+                "catalog/register",
+                "{'Node':'bare','SkipNodeUpdate':true,'Service':{'Service':'bare','Address':'127.0.0.9'}}");
+        differs("node-without-address", "catalog/node/bare", "/Node/Address");
+        both.put("catalog/deregister", "{'Node':'bare'}");
         Comparison comparison = both.comparison();
         for (String fields : List.of("'Meta':{'a.b':'c'}", "'Check':{'TTL':'1h','Status':'pass'}", "'Foo':null")) {
             both.send(REGISTER, "{'Name':'lenient'," + fields + "}").differs(comparison, "lenient-registration");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 /** Compares keys, transactions, sessions and status routes with a real Consul. */
 @Timeout(900)
 class KeysAndSessionsIT {
-    private static final String UNKNOWN_SESSION = "11111111-2222-3333-4444-555555555555";
+    private static final String SOME_UUID = "11111111-2222-3333-4444-555555555555";
 
     private static ConsulPair pair;
     private Comparison comparison;
@@ -95,7 +95,7 @@ class KeysAndSessionsIT {
                 "~a/1?acquire=",
                 "~a/1?release=",
                 "~a/1?acquire=x",
-                "~a/1?acquire=" + UNKNOWN_SESSION,
+                "~a/1?acquire=" + SOME_UUID,
                 "~a/1?release=x",
                 "~a/1?dc=dc2",
                 "~new?cas=9")) {
@@ -147,6 +147,56 @@ class KeysAndSessionsIT {
     }
 
     @Test
+    void transactionsReadTheCatalog() {
+        both.put(
+                "catalog/register",
+                "{'Node':'~n','ID':'" + SOME_UUID + "','Address':'127.0.0.9','Service':{'Service':'~s','Tags':['t']},"
+                        + "'Checks':[{'CheckID':'own','Name':'o','Status':'passing'},{'CheckID':'c','Name':'c','ServiceID':'~s'}]}");
+        for (String op : List.of(
+                "'Node':{'Verb':'get','Node':{'Node':'~n'}}",
+                "'Node':{'Verb':'get','Node':{'ID':'" + SOME_UUID + "'}}",
+                "'Node':{'Verb':'get','Node':{'Node':'none'}}",
+                "'Service':{'Verb':'get','Node':'~n','Service':{'ID':'~s'}}",
+                "'Service':{'Verb':'get','Node':'~n','Service':{'ID':'none'}}",
+                "'Check':{'Verb':'get','Check':{'Node':'~n','CheckID':'own'}}",
+                "'Check':{'Verb':'get','Check':{'Node':'~n','CheckID':'c'}}",
+                "'Check':{'Verb':'get','Check':{'Node':'~n','CheckID':'none'}}")) {
+            both.same("DELETE", "kv/~k", "");
+            both.put("txn", "[" + op("set", "~k") + ",{" + op + "}]");
+            both.sameKeys(op);
+        }
+    }
+
+    @Test
+    void sessionsEndWithTheirNodeAndItsChecks() {
+        String node = "{'Node':'~n','Address':'127.0.0.9','Check':{'CheckID':'alive','Status':'STATUS'}}";
+        both.put("catalog/register", node.replace("STATUS", "passing"));
+        String withCheck = both.session("{'Node':'~n','NodeChecks':['alive']}");
+        String withoutChecks = both.session("{'Node':'~n','Checks':[]}");
+        both.put("catalog/register", node.replace("STATUS", "critical"));
+        both.get("session/info/" + withCheck);
+        both.get("session/node/~N");
+        both.put("catalog/deregister", "{'Node':'~n','CheckID':'alive'}");
+        both.get("session/info/" + withoutChecks);
+        String serf = node.replace("alive", "serfHealth");
+        both.put("catalog/register", serf.replace("STATUS", "passing"));
+        String withDefaults = both.session("{'Node':'~n'}");
+        both.put("catalog/register", serf.replace("STATUS", "critical"));
+        both.get("session/info/" + withDefaults);
+        both.put("catalog/deregister", "{'Node':'~n'}");
+        both.get("session/info/" + withoutChecks);
+
+        both.put("agent/check/register", "{'Name':'~disk','TTL':'1h','Status':'passing'}");
+        String ofAgent = both.session("{'Checks':['serfHealth','~disk']}");
+        both.put("agent/maintenance?enable=true", "");
+        both.put("agent/maintenance?enable=false", "");
+        both.put("agent/check/register", "{'Name':'~other','TTL':'1h'}");
+        both.get("session/info/" + ofAgent);
+        both.put("agent/check/fail/~disk", "");
+        both.get("session/info/" + ofAgent);
+    }
+
+    @Test
     void fieldsOfSessions() {
         for (String body : List.of(
                 "",
@@ -183,7 +233,7 @@ class KeysAndSessionsIT {
                 both.put("session/destroy/" + session, "");
             }
         }
-        for (String id : List.of("", UNKNOWN_SESSION)) {
+        for (String id : List.of("", SOME_UUID)) {
             both.get("session/info/" + id);
             both.put("session/renew/" + id, "");
             both.put("session/destroy/" + id, "");
@@ -206,6 +256,7 @@ class KeysAndSessionsIT {
             String session = both.session("{'LockDelay':'60s'," + fields.get(i) + "}");
             both.put("kv/~" + i + "?acquire=" + session, "");
             both.put("agent/check/pass/service:~w", "");
+            both.put("agent/service/register", "{'Name':'~w','Tags':['again'],'Check':{'TTL':'1h'}}");
             both.get("session/info/" + session);
             both.sameKeys("the check has passed");
 
