@@ -42,8 +42,7 @@ final class InstanceEdit {
         Instance registered = present.registered();
         InstanceEdit edit = new InstanceEdit(registered, present.state().getModRevision());
         registered.getChecksList().forEach(check -> edit.checks.put(check.getName(), check));
-        if (StoredFields.isFromEarlierRelease(present.state())
-                || !StoredFields.source(registered).isEmpty()) {
+        if (StoredFields.isFromConsul(registered)) {
             edit.moveOptionsToChecks(present);
         }
         return edit;
@@ -74,8 +73,7 @@ final class InstanceEdit {
                 .forEach(edit.replaces::add);
         Instance registered = present.registered();
         edit.maintain(registered.getDraining(), registered.getMetadataOrDefault(StoredFields.REASON, ""));
-        if (!StoredFields.source(registered).isEmpty()
-                || present.state().getFromInterface().equals("consul")) {
+        if (StoredFields.isFromConsul(registered)) {
             registered.getChecksList().forEach(check -> edit.checks.put(check.getName(), check));
             edit.moveOptionsToChecks(present);
             edit.instance.clearPorts().addAllPorts(definition.getPortsList());

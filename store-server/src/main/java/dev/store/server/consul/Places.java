@@ -67,10 +67,7 @@ record Places(KnownServices services, Permissions permissions, String host, long
     /** The instances that a registration at the agent replaces: those that the caller's host registered under the same id. */
     List<KnownInstance> predecessors(Instance instance) {
         return withSameId(
-                instance,
-                known -> isOwn(known.state(), host)
-                        && (StoredFields.isFromEarlierRelease(known.state())
-                                || !StoredFields.source(known.registered()).isEmpty()));
+                instance, known -> isOwn(known.state(), host) && StoredFields.isFromAgent(known.registered()));
     }
 
     /** The instances that a registration in the catalog replaces. Other interfaces use one id in many services of a node. */
@@ -78,8 +75,7 @@ record Places(KnownServices services, Permissions permissions, String host, long
         return withSameId(
                 instance,
                 known -> Instances.host(known.registered()).equalsIgnoreCase(instance.getNode())
-                        && (known.state().getFromInterface().equals("consul")
-                                || !StoredFields.source(known.registered()).isEmpty()));
+                        && StoredFields.isFromConsul(known.registered()));
     }
 
     private List<KnownInstance> withSameId(Instance instance, Predicate<KnownInstance> same) {

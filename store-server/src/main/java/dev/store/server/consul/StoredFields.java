@@ -3,9 +3,10 @@ package dev.store.server.consul;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.linecorp.armeria.common.HttpData;
+import dev.store.api.Limits;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceOrBuilder;
-import dev.store.api.v1.InstanceState;
+import dev.store.server.records.Instances;
 import java.util.Map;
 
 /**
@@ -58,13 +59,19 @@ final class StoredFields {
         return instance.getAdapterFieldsOrDefault(SOURCE, "");
     }
 
-    /** Whether the agent's route of an earlier release registered the instance. That release stored no adapter fields. */
-    static boolean isFromEarlierRelease(InstanceState state) {
-        Instance instance = state.getInstance();
-        return source(instance).isEmpty()
-                && state.getFromInterface().equals("consul")
-                && instance.hasDeregisterAfterMs()
-                && instance.getAddress().startsWith(instance.getNode());
+    /** Whether Consul's API registered an instance, in this release or an earlier one. */
+    static boolean isFromConsul(Instance instance) {
+        return !source(instance).isEmpty() || Instances.isFromReleasedConsul(instance);
+    }
+
+    /** Whether the agent's route registered an instance. An earlier release gave it its address as its node, cut to fit a name. */
+    static boolean isFromAgent(Instance instance) {
+        String address = instance.getAddress();
+        return source(instance).equals(AGENT)
+                || (Instances.isFromReleasedConsul(instance)
+                        && instance.getNode()
+                                .equals(address.substring(
+                                        0, Math.min(address.length(), Limits.DISCOVERY_NAME_CHARACTERS))));
     }
 
     /** The JSON object in a field; a missing node if there is none. */

@@ -20,9 +20,10 @@ final class ConsulFields {
 
     private ConsulFields() {}
 
-    /** Whether the instance was registered through Consul's API. Released versions stored only the interface of the last write. */
+    /** Whether the instance was registered through Consul's API. */
     static boolean isFromConsul(InstanceState state) {
         return state.getInstance().containsAdapterFields(SOURCE)
+                || Instances.isFromReleasedConsul(state.getInstance())
                 || state.getFromInterface().equals("consul");
     }
 

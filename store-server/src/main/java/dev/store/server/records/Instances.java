@@ -1,5 +1,6 @@
 package dev.store.server.records;
 
+import dev.store.api.v1.Check;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.InstanceState;
@@ -53,6 +54,25 @@ public final class Instances {
 
     public static boolean isNode(Instance instance) {
         return instance.getService().equals(NODES);
+    }
+
+    /**
+     * Whether the Consul API of release c3596341 registered an instance. That release stored no mark, so this goes by the form that it
+     * gave every instance: an explicit weight and time of removal, no version, zone or region, ports without a protocol, and a TTL
+     * only together with a reported check.
+     */
+    public static boolean isFromReleasedConsul(Instance instance) {
+        return instance.getAdapterFieldsCount() == 0
+                && instance.hasDeregisterAfterMs()
+                && instance.getWeight() != 0
+                && instance.getVersion().isEmpty()
+                && instance.getZone().isEmpty()
+                && instance.getRegion().isEmpty()
+                && instance.getPortsList().stream()
+                        .allMatch(port -> port.getProtocol().isEmpty()
+                                && (port.getName().isEmpty() || port.getName().startsWith("check-")))
+                && (instance.getTtlMs() == 0
+                        || instance.getChecksList().stream().anyMatch(Check::hasReported));
     }
 
     /** The address of the node that an instance runs on. */

@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NewestLevel {
     private static final Caller JOB = Caller.job("feature-level");
-    private static final int FIRST_ATTEMPTS = 20;
+    /** The leader surveys the members once a second. */
+    private static final long FIRST_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(2_500);
+
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final Executor LATER = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
 
@@ -43,23 +45,23 @@ public final class NewestLevel {
     private synchronized CompletableFuture<Boolean> shared() {
         CompletableFuture<Boolean> last = probe;
         if (last == null || last.isCompletedExceptionally()) {
-            last = attempt(FIRST_ATTEMPTS);
+            last = attempt(System.nanoTime() + FIRST_WAIT_NANOS);
         } else if (last.isDone() && System.nanoTime() - probedNanos > PAUSE_NANOS) {
             probedNanos = System.nanoTime();
-            last = attempt(1);
+            last = attempt(probedNanos);
         }
         probe = last;
         return last.copy();
     }
 
-    private CompletableFuture<Boolean> attempt(int attempts) {
+    private CompletableFuture<Boolean> attempt(long deadlineNanos) {
         return records.commit(RecordCommand.by(JOB).build())
                 .thenCompose(done -> records.fresh(ReadOptions.getDefaultInstance()))
                 .thenCompose(revision -> {
                     boolean reached = replica.featureLevel() >= level;
-                    return reached || attempts == 1
+                    return reached || System.nanoTime() - deadlineNanos >= 0
                             ? CompletableFuture.completedFuture(reached)
-                            : CompletableFuture.supplyAsync(() -> attempts - 1, LATER)
+                            : CompletableFuture.supplyAsync(() -> deadlineNanos, LATER)
                                     .thenCompose(this::attempt);
                 });
     }

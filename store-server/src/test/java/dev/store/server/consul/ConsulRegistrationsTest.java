@@ -182,7 +182,7 @@ class ConsulRegistrationsTest extends OneNode {
         assertThat(get("health/service/w?passing").json()).hasSize(1);
     }
 
-    /** Maintenance through Consul's API makes the record equal to one that release c3596341 wrote. */
+    /** The record is the one that release c3596341 wrote for a service with a TTL check, in maintenance. */
     @Test
     void anInstanceOfAnEarlierReleaseIsServedRenewedAndMoved() {
         registerInRegistry(Instance.newBuilder()
@@ -191,10 +191,10 @@ class ConsulRegistrationsTest extends OneNode {
                 .setId("o1")
                 .setAddress("10.0.0.2")
                 .setWeight(100)
+                .setDraining(true)
                 .setTtlMs(3_600_000)
                 .setDeregisterAfterMs(60_000)
                 .addChecks(Check.newBuilder().setName("service:o1").setReported(ReportedCheck.getDefaultInstance())));
-        put("agent/service/maintenance/o1?enable=true&reason=disk", "");
         put("agent/check/pass/service:o1", "");
         assertThat(get("catalog/service/old").json().at("/0/Node").asText()).isEqualTo("10.0.0.2");
 
