@@ -160,8 +160,8 @@ public record Distribution(Path home) {
     private static final List<String> SMALL = List.of(
             "-Xms32m", "-Xmx256m", "-XX:MaxDirectMemorySize=128m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError");
 
-    /** Where {@code bin/store} says what memory a server gets. */
-    private static final Pattern FLAGS = Pattern.compile("^ *memory=\\((.+)\\)$", Pattern.MULTILINE);
+    /** Where {@code bin/store} says what memory a server gets by default. */
+    private static final Pattern FLAGS = Pattern.compile("^ *memory=\\((-X.+)\\)$", Pattern.MULTILINE);
 
     /**
      * Command line of the server's main class; arguments follow.

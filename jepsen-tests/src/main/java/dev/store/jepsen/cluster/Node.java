@@ -32,6 +32,7 @@ public final class Node implements AutoCloseable {
     private volatile @Nullable Process process;
     private volatile @Nullable NodeClient client;
     private volatile boolean paused;
+    private volatile boolean productMemory;
 
     Node(Distribution distribution, String name, Path folder, Map<String, String> settings, Place place, Gear gear) {
         this.distribution = distribution;
@@ -199,6 +200,11 @@ public final class Node implements AutoCloseable {
         return settings.getOrDefault(key, "");
     }
 
+    /** From the next start on, the node has the memory that {@code bin/store} gives it. */
+    public void useProductMemory() {
+        productMemory = true;
+    }
+
     /** From the next start on, with an empty data folder, it waits to be added to a cluster. */
     public void joinAnew() {
         settings.put("cluster.members", "");
@@ -216,7 +222,7 @@ public final class Node implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write to " + folder, e);
         }
-        List<String> command = distribution.serverCommand(gear.patches(), gear.productMemory());
+        List<String> command = distribution.serverCommand(gear.patches(), productMemory || gear.productMemory());
         // What a killed process leaves behind goes with the cluster.
         command.add(1, "-Djava.io.tmpdir=" + temporary());
         command.addAll(

@@ -12,6 +12,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** A plaintext gRPC and HTTP connection to a server that speaks etcd's protocol: etcd or Store. */
 final class EtcdConnection implements AutoCloseable {
@@ -48,11 +50,22 @@ final class EtcdConnection implements AutoCloseable {
 
     /** Calls the JSON gateway. */
     HttpResponse<String> post(String path, String body) {
-        return send(request(path).POST(HttpRequest.BodyPublishers.ofString(body)));
+        return send(
+                request(path).POST(HttpRequest.BodyPublishers.ofString(body)), HttpResponse.BodyHandlers.ofString());
+    }
+
+    /** Calls a streaming method of the JSON gateway, and returns its first responses. */
+    List<String> postStream(String path, String body, int responses) {
+        try (Stream<String> lines = send(
+                        request(path).POST(HttpRequest.BodyPublishers.ofString(body)),
+                        HttpResponse.BodyHandlers.ofLines())
+                .body()) {
+            return lines.limit(responses).toList();
+        }
     }
 
     HttpResponse<String> get(String path) {
-        return send(request(path));
+        return send(request(path), HttpResponse.BodyHandlers.ofString());
     }
 
     boolean isHealthy() {
@@ -67,9 +80,9 @@ final class EtcdConnection implements AutoCloseable {
         return HttpRequest.newBuilder(URI.create("http://" + endpoint + path)).timeout(TIMEOUT);
     }
 
-    private HttpResponse<String> send(HttpRequest.Builder request) {
+    private <T> HttpResponse<T> send(HttpRequest.Builder request, HttpResponse.BodyHandler<T> handler) {
         try {
-            return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            return http.send(request.build(), handler);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {

@@ -14,9 +14,9 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The paths of etcd's JSON gateway, as the annotations of etcd 3.4's rpc.proto name them, below {@code /v3}. */
+/** The paths of etcd's JSON gateway, as the annotations of etcd's rpc.proto name them, below {@code /v3}. */
 final class EtcdPaths {
-    /** Before 3.4 the gateway had this prefix, which etcd 3.4 still answers. */
+    /** Before 3.4 the gateway had this prefix, which etcd still accepts. */
     private static final String OLDER = "/v3beta";
 
     private static final String PRESENT = "/v3";
