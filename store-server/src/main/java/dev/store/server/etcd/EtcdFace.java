@@ -42,6 +42,7 @@ public final class EtcdFace implements Face {
                 core.reads(),
                 headers,
                 new Origin(replica, core.reads()),
+                new UpgradeGate(new NewestLevel(replica, core.records(), FeatureLevel.ADAPTER_PARITY)::isReached),
                 core.threads().watches());
         EtcdLeases leases = new EtcdLeases(parts, new LeaseGuard(core.replica(), core.reads(), core.gate()));
         EtcdWatch watch = new EtcdWatch(
@@ -54,10 +55,7 @@ public final class EtcdFace implements Face {
         open = new Open(watch, line, elections, maintenance);
         ServerInterceptor translator = new EtcdInterceptor(() -> replica.info().leader() != null);
         List<BindableService> services = List.of(
-                new EtcdKv(
-                        parts,
-                        new UpgradeGate(
-                                new NewestLevel(replica, core.records(), FeatureLevel.ADAPTER_PARITY)::isReached)),
+                new EtcdKv(parts),
                 watch,
                 leases,
                 maintenance,

@@ -45,16 +45,14 @@ final class EtcdKv implements BindableService {
             .build();
 
     private final EtcdParts parts;
-    private final UpgradeGate upgrade;
     private final Replica replica;
     private final Reads reads;
     private final BulkReads bulk;
     private final EtcdHeaders headers;
     private final Origin origin;
 
-    EtcdKv(EtcdParts parts, UpgradeGate upgrade) {
+    EtcdKv(EtcdParts parts) {
         this.parts = parts;
-        this.upgrade = upgrade;
         this.replica = parts.replica();
         this.reads = parts.reads();
         this.bulk = new BulkReads(reads);
@@ -164,7 +162,7 @@ final class EtcdKv implements BindableService {
     private CompletableFuture<CommandResult> propose(Command.Builder command) {
         Command built = command.setEtcdRules(true).build();
         Duration left = CallTime.left();
-        return origin.before(() -> upgrade.admit(built).thenCompose(admitted -> replica.propose(built, left)))
+        return origin.before(() -> parts.upgrade().admit(built).thenCompose(admitted -> replica.propose(built, left)))
                 .thenApply(Replies::successful);
     }
 

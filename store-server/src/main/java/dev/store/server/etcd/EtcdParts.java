@@ -9,4 +9,5 @@ import java.util.concurrent.Executor;
  *
  * @param executor runs what waits for others, never for long at a time
  */
-record EtcdParts(Replica replica, Reads reads, EtcdHeaders headers, Origin origin, Executor executor) {}
+record EtcdParts(
+        Replica replica, Reads reads, EtcdHeaders headers, Origin origin, UpgradeGate upgrade, Executor executor) {}

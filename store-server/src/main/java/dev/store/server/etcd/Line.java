@@ -13,7 +13,9 @@ import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.keyspace.Requests;
 import dev.store.raft.keyspace.ScopedKey;
+import dev.store.raft.keyspace.TxnRules;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.server.edge.Replies;
@@ -187,12 +189,15 @@ final class Line {
 
     private CompletableFuture<CommandResult> commit(Caller caller, Txn.Builder txn) {
         Command command = caller.command().setTxn(txn).build();
-        return parts.origin().before(() -> parts.replica().propose(command)).thenApply(Replies::successful);
+        return parts.origin()
+                .before(() -> parts.upgrade().admit(command).thenCompose(admitted -> parts.replica()
+                        .propose(command)))
+                .thenApply(Replies::successful);
     }
 
     private static TxnOp putOp(ByteString key, long lease, ByteString value) {
         Put put = Put.newBuilder().setKey(key).setValue(value).setLeaseId(lease).build();
-        dev.store.raft.keyspace.Requests.put(put);
+        Requests.put(put, TxnRules.ETCD);
         return TxnOp.newBuilder().setPut(put).build();
     }
 }

@@ -10,7 +10,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.store.api.Limits;
 import dev.store.api.client.StoreClient;
 import dev.store.raft.v1.Command;
+import dev.store.server.etcd.v3.CampaignRequest;
 import dev.store.server.etcd.v3.Event;
+import dev.store.server.etcd.v3.LeaderRequest;
+import dev.store.server.etcd.v3.LeaseGrantRequest;
+import dev.store.server.etcd.v3.LeaseRevokeRequest;
 import dev.store.server.etcd.v3.TxnRequest;
 import dev.store.server.etcd.v3.WatchCreateRequest;
 import dev.store.server.testing.SharedCluster;
@@ -92,6 +96,24 @@ class LargeValueTest {
                             .size())
                     .isEqualTo(VALUE.length());
         }
+    }
+
+    @Test
+    void theLeaderOfAnElectionCanHaveSuchAValue() {
+        long lease = etcd.leases()
+                .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build())
+                .getID();
+
+        etcd.elections()
+                .campaign(CampaignRequest.newBuilder()
+                        .setName(bytes("large"))
+                        .setLease(lease)
+                        .setValue(bytes(VALUE))
+                        .build());
+
+        LeaderRequest ask = LeaderRequest.newBuilder().setName(bytes("large")).build();
+        assertThat(etcd.elections().leader(ask).getKv().getValue().size()).isEqualTo(VALUE.length());
+        etcd.leases().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
     }
 
     @Test
