@@ -61,6 +61,8 @@ final class KubeApiServer implements AutoCloseable {
                 "--service-account-signing-key-file=accounts.key",
                 "--service-account-issuer=https://127.0.0.1:" + port,
                 "--service-cluster-ip-range=10.96.0.0/24",
+                // The default of one minute cuts off a list of 300 MB on a slow machine.
+                "--request-timeout=10m",
                 "--token-auth-file=tokens.csv",
                 "--authorization-mode=RBAC"));
         command.addAll(storageFlags);

@@ -170,7 +170,7 @@ class KubernetesIT {
             Await.pass(Duration.ofSeconds(3));
             return store.shell("bin/store get /registry/configmaps/compaction/old --rev " + old)
                     .output()
-                    .contains("compacted");
+                    .contains("compaction revision");
         });
     }
 

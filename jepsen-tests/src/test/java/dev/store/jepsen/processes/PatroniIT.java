@@ -1,8 +1,8 @@
 package dev.store.jepsen.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
@@ -10,8 +10,8 @@ import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.RangeRequest;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
+import dev.store.jepsen.cluster.Encryption;
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.cluster.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -21,172 +21,170 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Patroni, unchanged and set up as for etcd, starts while the first of its hosts is down, and keeps a real PostgreSQL's
- * leader key in Store while leaders of Store are killed.
- */
+/** Patroni, unchanged, keeps the state of a real PostgreSQL in Store, through etcd's API and through Consul's. */
 @Timeout(600)
 class PatroniIT {
     private static final Duration CALL = Duration.ofSeconds(5);
-
-    private final HttpClient http = HttpClient.newBuilder().connectTimeout(CALL).build();
-    private final int rest = Ports.free();
 
     @TempDir
     Path folder;
 
     @Test
     void thePrimaryKeepsItsLeaderKeyWhileLeadersOfStoreAreKilled() throws Exception {
-        Optional<Path> patroni = ForeignCommand.find("patroni").findFirst();
-        Optional<Path> postgres = postgresPrograms();
-        assertTrue(patroni.isPresent(), "patroni is not on the PATH (expected: the package patroni)");
-        assertTrue(postgres.isPresent(), "no PostgreSQL in /usr/lib/postgresql (expected: the package postgresql)");
-        try (Cluster cluster = Cluster.create(3, Map.of());
-                ForeignCommand command = new ForeignCommand(user(patroni.orElseThrow()), folder, Map.of())) {
-            cluster.nodes().forEach(Node::start);
-            cluster.awaitReady(Await.PATIENCE);
-            Path own = ownFolder();
-            Path settings = own.resolve("patroni.yml");
-            Files.writeString(settings, yaml(cluster, own, postgres.orElseThrow()));
-            Node first = cluster.nodes().get(0);
-            first.kill();
+        try (Cluster cluster = Cluster.start(3, Map.of())) {
+            survivesLeaderKills(cluster, "etcd3: {hosts: [%s]}".formatted(hosts(cluster)));
+        }
+    }
 
-            ForeignCommand.Running running = command.start(settings.toString());
-            try {
-                Await.until(
-                        Await.PATIENCE,
-                        "a primary: " + running.output(),
-                        () -> status().has("role")
-                                && status().get("role").getAsString().equals("master")
-                                && status().get("state").getAsString().equals("running")
-                                && leaderKey(cluster).equals("pg1"));
-                first.start();
-                cluster.awaitReady(Await.PATIENCE);
+    @Test
+    @Tag("long")
+    void thePrimaryKeepsItsLeaderKeyOverTlsToo() throws Exception {
+        try (Cluster cluster = Cluster.start(3, Encryption.settings())) {
+            survivesLeaderKills(cluster, etcdOverTls(cluster));
+        }
+    }
 
-                for (int kill = 0; kill < 2; kill++) {
-                    Node killed = cluster.leader();
-                    killed.kill();
-                    long before = seen();
-                    Await.until(Await.PATIENCE, "Patroni to go on: " + running.output(), () -> seen() >= before + 5);
-                    assertThat(leaderKey(cluster)).isEqualTo("pg1");
-                    killed.start();
-                    cluster.awaitReady(Await.PATIENCE);
-                }
+    @Test
+    void patroniWorksOverTlsThroughBothApisAndRegistersItsService() throws Exception {
+        try (Cluster cluster = Cluster.start(1, withTlsAndChecks());
+                Patroni byEtcd = new Patroni(folder, "shop", "pg1", etcdOverTls(cluster));
+                Patroni byConsul = new Patroni(folder, "demo", "p1", consulOverTls(cluster))) {
+            byEtcd.awaitRole("master");
+            byConsul.awaitRole("master");
 
-                assertThat(status().get("role").getAsString()).isEqualTo("master");
-                assertThat(status().get("timeline").getAsInt())
-                        .as("timeline, as the primary never changed: %s", running.printed())
-                        .isEqualTo(1);
-                assertThat(running.printed()).doesNotContain("demot");
-            } finally {
-                stop(running, own);
+            awaitPassing(cluster, "primary", "demo/p1 " + byConsul.postgresPort() + " [db, master, primary]");
+            assertThat(leaderKey(cluster)).isEqualTo("pg1");
+            assertThat(byEtcd.list()).containsPattern("pg1 .*Leader");
+            assertThat(byConsul.list()).containsPattern("p1 .*Leader");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void theServiceOfThePrimaryMovesWithAFailover() throws Exception {
+        try (Cluster cluster = Cluster.start(1, withTlsAndChecks());
+                Patroni first = new Patroni(folder, "demo", "p1", consulOverTls(cluster))) {
+            first.awaitRole("master");
+            try (Patroni second = new Patroni(folder, "demo", "p2", consulOverTls(cluster))) {
+                second.awaitRole("replica");
+                awaitPassing(cluster, "replica", "demo/p2 " + second.postgresPort() + " [db, replica]");
+
+                first.close();
+
+                second.awaitRole("master");
+                awaitPassing(cluster, "db", "demo/p2 " + second.postgresPort() + " [db, master, primary]");
             }
         }
     }
 
-    /** SIGTERM has Patroni stop PostgreSQL first; if it does not, nothing must be left behind all the same. */
-    private static void stop(ForeignCommand.Running running, Path own) throws Exception {
-        running.process().destroy();
-        if (!running.process().waitFor(1, TimeUnit.MINUTES)) {
-            running.process().destroyForcibly();
-        }
-        Path pid = own.resolve("data/postmaster.pid");
-        if (Files.exists(pid)) {
-            long postmaster = Long.parseLong(Files.readAllLines(pid).get(0).strip());
-            ProcessHandle.of(postmaster).ifPresent(ProcessHandle::destroyForcibly);
-            throw new AssertionError("Patroni left PostgreSQL behind: " + running.printed());
-        }
-    }
+    /** Patroni starts while the first of its hosts is down. */
+    private void survivesLeaderKills(Cluster cluster, String store) throws Exception {
+        Node first = cluster.nodes().get(0);
+        first.kill();
+        try (Patroni patroni = new Patroni(folder, "shop", "pg1", store)) {
+            patroni.awaitRole("master");
+            Await.until(
+                    Await.PATIENCE, "the leader key", () -> leaderKey(cluster).equals("pg1"));
+            first.start();
+            cluster.awaitReady(Await.PATIENCE);
 
-    /** PostgreSQL refuses to be run by root. */
-    private static List<String> user(Path patroni) {
-        return isRoot()
-                ? List.of("setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups", patroni.toString())
-                : List.of(patroni.toString());
-    }
+            for (int kill = 0; kill < 2; kill++) {
+                Node killed = cluster.leader();
+                killed.kill();
+                patroni.awaitMoreLoops();
+                assertThat(leaderKey(cluster)).isEqualTo("pg1");
+                killed.start();
+                cluster.awaitReady(Await.PATIENCE);
+            }
 
-    private static boolean isRoot() {
-        return System.getProperty("user.name").equals("root");
-    }
-
-    private static Optional<Path> postgresPrograms() throws IOException {
-        Path all = Path.of("/usr/lib/postgresql");
-        if (!Files.isDirectory(all)) {
-            return Optional.empty();
-        }
-        try (Stream<Path> versions = Files.list(all)) {
-            return versions.map(version -> version.resolve("bin"))
-                    .filter(bin -> Files.isExecutable(bin.resolve("postgres")))
-                    .max(Path::compareTo);
+            assertThat(patroni.status("role")).isEqualTo("master");
+            assertThat(patroni.status("timeline"))
+                    .as("timeline, as the primary never changed: %s", patroni.log())
+                    .isEqualTo("1");
+            assertThat(patroni.log()).doesNotContain("demot");
         }
     }
 
-    private Path ownFolder() throws IOException {
-        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Path own = Files.createDirectory(folder.resolve("patroni"));
-        if (isRoot()) {
-            var accounts = own.getFileSystem().getUserPrincipalLookupService();
-            Files.setOwner(own, accounts.lookupPrincipalByName("postgres"));
-        }
-        return own;
+    /** Patroni registers an HTTP check of its own REST API. */
+    private static Map<String, String> withTlsAndChecks() {
+        Map<String, String> settings = new HashMap<>(Encryption.settings());
+        settings.put("checks.enabled", "true");
+        settings.put("checks.allowed", "127.0.0.1");
+        return settings;
     }
 
-    private String yaml(Cluster cluster, Path own, Path programs) {
-        String hosts = cluster.nodes().stream().map(Node::clientEndpoint).collect(Collectors.joining(", "));
-        int port = Ports.free();
+    private static String hosts(Cluster cluster) {
+        return cluster.nodes().stream().map(Node::clientEndpoint).collect(Collectors.joining(", "));
+    }
+
+    private String etcdOverTls(Cluster cluster) throws IOException {
+        return "etcd3: {protocol: https, cacert: %s, hosts: [%s]}".formatted(caFile(cluster), hosts(cluster));
+    }
+
+    private String consulOverTls(Cluster cluster) throws IOException {
         return """
-                scope: shop
-                name: pg1
-                restapi: {listen: "127.0.0.1:%1$d", connect_address: "127.0.0.1:%1$d"}
-                etcd3:
-                  hosts: [%2$s]
-                bootstrap:
-                  dcs: {ttl: 20, loop_wait: 1, retry_timeout: 5}
-                  initdb: [encoding: UTF8]
-                postgresql:
-                  listen: "127.0.0.1:%3$d"
-                  connect_address: "127.0.0.1:%3$d"
-                  data_dir: %4$s/data
-                  bin_dir: %5$s
-                  pgpass: %4$s/pgpass
-                  authentication:
-                    superuser: {username: postgres, password: secret}
-                    replication: {username: replicator, password: secret}
-                  parameters: {unix_socket_directories: %4$s}
-                """.formatted(rest, hosts, port, own, programs);
+                consul:
+                  url: https://%s
+                  cacert: %s
+                  register_service: true
+                  service_tags: [db]
+                  service_check_interval: 1s
+                """.formatted(hosts(cluster), caFile(cluster));
     }
 
-    /** What Patroni says of itself; empty while it cannot be asked. */
-    private JsonObject status() {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + rest + "/patroni"))
+    /** A copy that the user {@code postgres} can read. */
+    private Path caFile(Cluster cluster) throws IOException {
+        Path copy = folder.resolve("ca.pem");
+        if (!Files.exists(copy)) {
+            Files.copy(Path.of(cluster.nodes().get(0).setting("tls.authorities")), copy);
+            Files.setPosixFilePermissions(copy, PosixFilePermissions.fromString("rw-r--r--"));
+        }
+        return copy;
+    }
+
+    /** Waits until exactly one instance of the service has a tag and a passing check of its own. */
+    private void awaitPassing(Cluster cluster, String tag, String instance) throws Exception {
+        HttpClient http = TrustingClients.of(caFile(cluster));
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("https://" + hosts(cluster) + "/v1/health/service/demo?passing&tag=" + tag))
                 .timeout(CALL)
                 .build();
-        try {
-            return JsonParser.parseString(
-                            http.send(request, BodyHandlers.ofString()).body())
-                    .getAsJsonObject();
-        } catch (IOException e) {
-            return new JsonObject();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError("interrupted", e);
-        }
+        Await.until(Await.PATIENCE, instance, () -> {
+            List<String> passing = describe(
+                    http.sendAsync(request, BodyHandlers.ofString()).join().body());
+            if (!passing.equals(List.of(instance))) {
+                throw new IllegalStateException("passing instances: " + passing);
+            }
+            return true;
+        });
     }
 
-    /** When Patroni last had an answer of Store, in seconds since the epoch. */
-    private long seen() {
-        JsonObject status = status();
-        return status.has("dcs_last_seen") ? status.get("dcs_last_seen").getAsLong() : 0;
+    private static List<String> describe(String health) {
+        List<String> instances = new ArrayList<>();
+        for (JsonElement entry : JsonParser.parseString(health).getAsJsonArray()) {
+            JsonObject service = entry.getAsJsonObject().getAsJsonObject("Service");
+            String id = service.get("ID").getAsString();
+            assertThat(entry.getAsJsonObject().getAsJsonArray("Checks").asList())
+                    .map(JsonElement::getAsJsonObject)
+                    .filteredOn(check -> check.get("ServiceID").getAsString().equals(id))
+                    .map(check -> check.get("Status").getAsString())
+                    .containsExactly("passing");
+            List<String> tags = service.getAsJsonArray("Tags").asList().stream()
+                    .map(JsonElement::getAsString)
+                    .toList();
+            instances.add(id + " " + service.get("Port") + " " + tags);
+        }
+        return instances;
     }
 
     private static String leaderKey(Cluster cluster) {

@@ -63,12 +63,15 @@ final class EtcdKv implements BindableService {
     /** The answers of ranges are encoded as they are read. */
     private CompletableFuture<ByteString> range(Caller caller, RangeRequest request) {
         TxnForm.check(request);
-        return origin.before(() -> RangeReads.isPlainGet(request)
-                ? get(caller, request)
-                : read(
-                        caller,
-                        request.getSerializable(),
-                        (view, budget) -> RangeReads.encoded(view, request, headers.at(view.revision()), budget)));
+        return origin.beforeRead(
+                request.getSerializable(),
+                () -> RangeReads.isPlainGet(request)
+                        ? get(caller, request)
+                        : read(
+                                caller,
+                                request.getSerializable(),
+                                (view, budget) ->
+                                        RangeReads.encoded(view, request, headers.at(view.revision()), budget)));
     }
 
     private <T> CompletableFuture<T> read(
@@ -84,7 +87,7 @@ final class EtcdKv implements BindableService {
         EtcdRangeStream.check(request);
         EtcdRangeStream stream = new EtcdRangeStream(parts, request, call);
         stream.listen();
-        var unused = origin.before(() -> reads.fresh(options(request.getSerializable())))
+        var unused = origin.beforeRead(request.getSerializable(), () -> reads.fresh(options(request.getSerializable())))
                 .whenComplete((revision, failure) -> {
                     if (failure == null) {
                         stream.start();
@@ -135,7 +138,8 @@ final class EtcdKv implements BindableService {
                     .thenApply(result -> TxnAnswers.txn(
                             request, result.getTxn(), result.getRevision(), headers.at(result.getRevision())));
         }
-        return origin.before(
+        return origin.beforeRead(
+                TxnForm.isSerializable(request),
                 () -> read(caller, TxnForm.isSerializable(request), (view, budget) -> new ReadOnlyTxn(view, budget)
                         .evaluate(request, headers.at(view.revision()))));
     }

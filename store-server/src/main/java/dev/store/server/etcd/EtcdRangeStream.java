@@ -11,6 +11,7 @@ import dev.store.server.etcd.v3.RangeResponse;
 import dev.store.server.etcd.v3.RangeStreamResponse;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
+import java.util.concurrent.Semaphore;
 
 /**
  * One {@code RangeStream} call. It sends a range of any size in chunks, as fast as the client reads them. The last chunk carries
@@ -21,6 +22,7 @@ import io.grpc.stub.ServerCallStreamObserver;
  */
 final class EtcdRangeStream extends AnswerStream<RangeStreamResponse> {
     private static final int CHUNK_BYTES = 512 << 10;
+    private static final int SORTED_BYTES = 4 << 20;
 
     private final EtcdParts parts;
     private final RangeRequest request;
@@ -41,7 +43,7 @@ final class EtcdRangeStream extends AnswerStream<RangeStreamResponse> {
     /** Refuses the options that etcd does not support in a stream. */
     static void check(RangeRequest request) {
         TxnForm.check(request);
-        if (RangeOrder.sorts(request)) {
+        if (RangeOrder.sorts(request) && request.getSortOrder() != RangeRequest.SortOrder.NONE) {
             throw EtcdErrors.unimplemented("RangeStream does not support custom sort orders");
         }
         if (RangeOrder.filters(request)) {
@@ -83,6 +85,12 @@ final class EtcdRangeStream extends AnswerStream<RangeStreamResponse> {
         RangeResponse.Builder chunk = RangeResponse.newBuilder();
         if (request.getCountOnly()) {
             return last(chunk, view.count(rest, revision));
+        }
+        if (RangeOrder.sorts(request)) {
+            // A sort target without an order is allowed. Only a single chunk can be sorted as a whole.
+            RangeBudget budget = new RangeBudget(SORTED_BYTES, SORTED_BYTES, new Semaphore(0));
+            RangeResponse sorted = RangeReads.inTransaction(view, request, budget);
+            return last(sorted.toBuilder(), sorted.getCount());
         }
         long bytes = 0;
         try (KeyspaceView.KeyCursor cursor = view.scan(rest, revision)) {

@@ -10,6 +10,7 @@ import dev.store.server.edge.Reads;
 import dev.store.server.edge.Replies;
 import dev.store.server.records.RecordCommand;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -21,6 +22,7 @@ import java.util.function.Supplier;
  */
 final class Origin {
     private static final ByteString KEY = RecordKey.of(RecordKind.ORIGIN);
+    private static final int MARK_TIMEOUT_SECONDS = 3;
 
     private final Replica replica;
     private final Reads reads;
@@ -37,6 +39,17 @@ final class Origin {
             seen = replica.info().revision() > 0;
         }
         return seen ? work.get() : mark().thenCompose(marked -> work.get());
+    }
+
+    /** The same for a read. A serializable read must work without a quorum, so it reports revision 0 if the mark cannot be written. */
+    <T> CompletableFuture<T> beforeRead(boolean serializable, Supplier<CompletableFuture<T>> read) {
+        if (!serializable || seen) {
+            return before(read);
+        }
+        return before(() -> CompletableFuture.completedFuture(true))
+                .orTimeout(MARK_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .exceptionally(noQuorum -> false)
+                .thenCompose(marked -> read.get());
     }
 
     /** Completes when this member shows a revision. */

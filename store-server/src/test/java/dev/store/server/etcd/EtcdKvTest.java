@@ -287,4 +287,17 @@ class EtcdKvTest extends OneEtcdNode {
                 .map(entry -> entry.getKey().toStringUtf8())
                 .toList();
     }
+
+    @Test
+    void aStreamWithASortTargetAndNoOrderIsAscending() {
+        etcd.put(key("a"), "2");
+        etcd.put(key("b"), "1");
+        RangeRequest byValue = EtcdStubs.rangeOf(key(""), end())
+                .setSortTarget(RangeRequest.SortTarget.VALUE)
+                .build();
+
+        assertThat(etcd.kv().rangeStream(byValue).next().getRangeResponse().getKvsList())
+                .extracting(KeyValue::getKey)
+                .containsExactly(EtcdStubs.bytes(key("b")), EtcdStubs.bytes(key("a")));
+    }
 }

@@ -93,7 +93,7 @@ record KnownDifferences(KeyComparison servers) {
         servers.differs(
                 "etcd-range-stream-sort-target",
                 server -> Outcome.of(() -> KeyCalls.rangeStream(
-                        server, getAll().setSortTarget(SortTarget.MOD).build())));
+                        server, getAll().setSortTarget(SortTarget.VALUE).build())));
     }
 
     private void transactions() {

@@ -1,0 +1,173 @@
+package dev.store.jepsen.processes;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.store.jepsen.cluster.Await;
+import dev.store.jepsen.cluster.Ports;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** A running Patroni with a real PostgreSQL. */
+final class Patroni implements AutoCloseable {
+    private static final Duration CALL = Duration.ofSeconds(5);
+
+    private final HttpClient http = HttpClient.newBuilder().connectTimeout(CALL).build();
+    private final int restPort = Ports.free();
+    private final int postgresPort = Ports.free();
+    private final Path folder;
+    private final Path home;
+    private final Path settings;
+    private final ForeignCommand command;
+    private final ForeignCommand.Running running;
+
+    /** @param store the YAML section that connects Patroni to Store */
+    Patroni(Path folder, String scope, String name, String store) throws IOException {
+        this.folder = folder;
+        this.home = createHome(folder, scope + "-" + name);
+        this.settings = Files.writeString(home.resolve("patroni.yml"), yaml(scope, name, store));
+        this.command = new ForeignCommand(asPostgres(program("patroni")), folder, Map.of());
+        this.running = command.start(settings.toString());
+    }
+
+    int postgresPort() {
+        return postgresPort;
+    }
+
+    String log() {
+        return running.printed();
+    }
+
+    void awaitRole(String role) {
+        Await.until(
+                Await.PATIENCE,
+                "the role " + role + ": " + running.output(),
+                () -> status("role").equals(role) && status("state").equals("running"));
+    }
+
+    /** Waits until Patroni has had responses from Store for five more seconds. */
+    void awaitMoreLoops() {
+        long before = lastSeen();
+        Await.until(Await.PATIENCE, "Patroni to go on: " + running.output(), () -> lastSeen() >= before + 5);
+    }
+
+    /** A field of Patroni's status; empty while it cannot be asked. */
+    String status(String field) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + restPort + "/patroni"))
+                .timeout(CALL)
+                .build();
+        try {
+            JsonObject status = JsonParser.parseString(
+                            http.send(request, BodyHandlers.ofString()).body())
+                    .getAsJsonObject();
+            return status.has(field) ? status.get(field).getAsString() : "";
+        } catch (IOException e) {
+            return "";
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AssertionError("interrupted", e);
+        }
+    }
+
+    /** The output of {@code patronictl list}. */
+    String list() {
+        List<String> patronictl = List.of(program("patronictl"), "-c", settings.toString());
+        try (ForeignCommand list = new ForeignCommand(patronictl, folder, Map.of())) {
+            return list.run("list").output();
+        }
+    }
+
+    /** SIGTERM has Patroni stop PostgreSQL first; if it does not, nothing must be left behind all the same. */
+    @Override
+    public void close() throws IOException, InterruptedException {
+        running.process().destroy();
+        running.process().waitFor(1, TimeUnit.MINUTES);
+        command.close();
+        Path pid = home.resolve("data/postmaster.pid");
+        if (Files.exists(pid)) {
+            long postmaster = Long.parseLong(Files.readAllLines(pid).get(0).strip());
+            ProcessHandle.of(postmaster).ifPresent(ProcessHandle::destroyForcibly);
+            throw new AssertionError("Patroni left PostgreSQL behind: " + log());
+        }
+    }
+
+    /** When Patroni last had a response from Store, in seconds since the epoch. */
+    private long lastSeen() {
+        String seconds = status("dcs_last_seen");
+        return seconds.isEmpty() ? 0 : Long.parseLong(seconds);
+    }
+
+    private String yaml(String scope, String name, String store) throws IOException {
+        return """
+                scope: %6$s
+                name: %7$s
+                restapi: {listen: "127.0.0.1:%1$d", connect_address: "127.0.0.1:%1$d"}
+                %2$s
+                bootstrap:
+                  dcs: {ttl: 20, loop_wait: 1, retry_timeout: 5}
+                  initdb: [encoding: UTF8, no-sync]
+                postgresql:
+                  listen: "127.0.0.1:%3$d"
+                  connect_address: "127.0.0.1:%3$d"
+                  data_dir: %4$s/data
+                  bin_dir: %5$s
+                  pgpass: %4$s/pgpass
+                  basebackup: {checkpoint: fast}
+                  authentication:
+                    superuser: {username: postgres, password: secret}
+                    replication: {username: replicator, password: secret}
+                  parameters: {unix_socket_directories: %4$s}
+                """.formatted(restPort, store, postgresPort, home, postgresPrograms(), scope, name);
+    }
+
+    private static String program(String name) {
+        Optional<Path> found = ForeignCommand.find(name).findFirst();
+        assertTrue(found.isPresent(), name + " is not on the PATH (expected: the package patroni)");
+        return found.orElseThrow().toString();
+    }
+
+    /** PostgreSQL refuses to be run by root. */
+    private static List<String> asPostgres(String program) {
+        return isRoot()
+                ? List.of("setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups", program)
+                : List.of(program);
+    }
+
+    private static boolean isRoot() {
+        return System.getProperty("user.name").equals("root");
+    }
+
+    private static Path postgresPrograms() throws IOException {
+        Path all = Path.of("/usr/lib/postgresql");
+        assertTrue(Files.isDirectory(all), "no PostgreSQL in /usr/lib/postgresql (expected: the package postgresql)");
+        try (Stream<Path> versions = Files.list(all)) {
+            return versions.map(version -> version.resolve("bin"))
+                    .filter(bin -> Files.isExecutable(bin.resolve("postgres")))
+                    .max(Path::compareTo)
+                    .orElseThrow();
+        }
+    }
+
+    private static Path createHome(Path folder, String name) throws IOException {
+        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Path home = Files.createDirectory(folder.resolve(name));
+        if (isRoot()) {
+            var accounts = home.getFileSystem().getUserPrincipalLookupService();
+            Files.setOwner(home, accounts.lookupPrincipalByName("postgres"));
+        }
+        return home;
+    }
+}
