@@ -59,7 +59,7 @@
     <disallow pkg="dev.store.server.etcd.v3"/>
     <disallow pkg="dev.store.server.xds.v3"/>
     <allow pkg="dev.store.server" local-only="true"/>
-    <allow pkg="dev\.store\.server\.(settings|tls|edge|records|accounts|quotas|gray|steering|member|peer|watch|snapshots|http|metrics|face)" regex="true"/>
+    <allow pkg="dev\.store\.server\.(settings|tls|edge|records|accounts|quotas|gray|springfiles|steering|member|peer|watch|snapshots|http|metrics|face)" regex="true"/>
     <!-- Of tests only. -->
     <allow pkg="dev.store.server.testing"/>
     <allow class="dev.store.server.training.FreePorts"/>
@@ -72,7 +72,7 @@
       <allow pkg="dev\.store\.server\.(settings|testing)" regex="true"/>
       <disallow pkg="dev.store.server"/>
     </subpackage>
-    <subpackage name="gray">
+    <subpackage name="(gray|springfiles)" regex="true">
       <disallow pkg="dev.store.server"/>
     </subpackage>
     <subpackage name="tls">
@@ -141,7 +141,7 @@
     </subpackage>
     <subpackage name="spring">
       <!-- A guest, as Consul's interface. -->
-      <allow pkg="dev\.store\.server\.(spring|edge|http|face|testing)" regex="true"/>
+      <allow pkg="dev\.store\.server\.(spring|springfiles|edge|http|face|testing)" regex="true"/>
       <disallow pkg="dev.store.server"/>
       <disallow pkg="dev.store.raft"/>
     </subpackage>

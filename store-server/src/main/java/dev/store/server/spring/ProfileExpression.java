@@ -1,72 +1,77 @@
 package dev.store.server.spring;
 
-import java.util.List;
+import java.util.Collection;
 import java.util.StringTokenizer;
 
-/** Whether profiles satisfy an expression such as {@code prod & !(eu | us)}; of several with commas between, one must hold. */
+/** Evaluates a Spring profile expression, such as {@code prod & !(eu | us)}. Mixing {@code &} and {@code |} needs parentheses. */
 final class ProfileExpression {
     private static final int MAX_DEPTH = 50;
+    private static final String OPERATORS = "()&|!";
 
-    private final List<String> profiles;
+    private final Collection<String> profiles;
     private final StringTokenizer tokens;
     private String token = "";
 
-    private ProfileExpression(String expression, List<String> profiles) {
+    private ProfileExpression(String expression, Collection<String> profiles) {
         this.profiles = profiles;
-        tokens = new StringTokenizer(expression, "()&|!,", true);
+        tokens = new StringTokenizer(expression, OPERATORS, true);
         next();
     }
 
-    static boolean holds(String expression, List<String> profiles) {
-        ProfileExpression parsed = new ProfileExpression(expression, profiles);
-        boolean holds = parsed.any(0);
-        // What is written wrong holds for nobody.
-        return holds && parsed.token.isEmpty();
+    /** @throws IllegalArgumentException if the expression is malformed */
+    static boolean matches(String expression, Collection<String> profiles) {
+        ProfileExpression parser = new ProfileExpression(expression, profiles);
+        boolean matches = parser.sequence(0);
+        require(parser.token.isEmpty());
+        return matches;
     }
 
     private void next() {
         do {
-            token = tokens.hasMoreTokens() ? tokens.nextToken().strip() : "";
+            token = tokens.hasMoreTokens() ? tokens.nextToken().trim() : "";
         } while (token.isEmpty() && tokens.hasMoreTokens());
     }
 
-    private boolean is(String sign) {
-        if (!token.equals(sign)) {
+    private boolean accept(String operator) {
+        if (!token.equals(operator)) {
             return false;
         }
         next();
         return true;
     }
 
-    private boolean any(int depth) {
-        boolean holds = all(depth);
-        while (is("|") || is(",")) {
-            holds |= all(depth);
+    private boolean sequence(int depth) {
+        boolean matches = operand(depth);
+        String operator = token.equals("&") ? "&" : "|";
+        while (accept(operator)) {
+            while (accept(operator)) {
+                // Spring also accepts && and ||.
+            }
+            boolean right = operand(depth);
+            matches = operator.equals("&") ? matches && right : matches || right;
         }
-        return holds;
+        return matches;
     }
 
-    private boolean all(int depth) {
-        boolean holds = one(depth);
-        while (is("&")) {
-            holds &= one(depth);
+    private boolean operand(int depth) {
+        require(depth <= MAX_DEPTH);
+        if (accept("!")) {
+            return !operand(depth + 1);
         }
-        return holds;
-    }
-
-    private boolean one(int depth) {
-        if (depth > MAX_DEPTH) {
-            return false;
+        if (accept("(")) {
+            boolean inner = sequence(depth + 1);
+            require(accept(")"));
+            return inner;
         }
-        if (is("!")) {
-            return !one(depth + 1);
-        }
-        if (is("(")) {
-            boolean inner = any(depth + 1);
-            return is(")") && inner;
-        }
-        boolean holds = profiles.contains(token);
+        require(!token.isEmpty() && !OPERATORS.contains(token) && token.chars().noneMatch(Character::isWhitespace));
+        boolean matches = profiles.contains(token);
         next();
-        return holds;
+        return matches;
+    }
+
+    private static void require(boolean wellFormed) {
+        if (!wellFormed) {
+            throw new IllegalArgumentException("malformed profile expression");
+        }
     }
 }

@@ -8,6 +8,9 @@ import dev.store.server.face.Ports;
 public final class SpringFace implements Face {
     @Override
     public void open(Core core, Ports ports) {
-        ports.http().add((routes, store) -> routes.addBelow(SpringService.PATH, "spring", new SpringService(store)));
+        CloudPlatform platform = CloudPlatform.detect(System.getenv());
+        ports.http()
+                .add((routes, store) ->
+                        routes.addBelow(SpringService.PATH, "spring", new SpringService(store, platform)));
     }
 }

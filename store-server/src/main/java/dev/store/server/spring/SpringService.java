@@ -1,10 +1,5 @@
 package dev.store.server.spring;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpRequest;
@@ -12,11 +7,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import dev.store.api.error.ErrorCode;
-import dev.store.api.error.GrpcErrors;
-import dev.store.api.error.StoreException;
 import dev.store.api.text.PrintableText;
-import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigInstance;
 import dev.store.server.http.Calls;
 import dev.store.server.http.HttpErrors;
@@ -25,138 +16,123 @@ import dev.store.server.http.Utf8Targets;
 import dev.store.server.http.WholeAnswers;
 import io.grpc.Status;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
-/** Takes requests below {@code /spring/}, as a server of Spring Cloud Config does. */
+/** Serves the Spring Cloud Config Server's HTTP API below {@code /spring/}. */
 final class SpringService implements WholeAnswers {
     static final String PATH = "/spring/";
 
-    /** The group of applications that name no label. */
-    static final String GROUP = "spring";
-
-    /** Where clients of Spring Cloud Config put a token. */
+    /** The header in which the Spring Cloud Config client sends a token. */
     private static final String TOKEN = "x-config-token";
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final List<MediaType> OFFERED =
+            List.of(MediaType.JSON, Responses.V2, MediaType.PLAIN_TEXT_UTF_8, MediaType.OCTET_STREAM);
 
     private final Calls store;
+    private final CloudPlatform platform;
 
-    SpringService(Calls store) {
+    SpringService(Calls store, CloudPlatform platform) {
         this.store = store;
+        this.platform = platform;
     }
 
     @Override
     public HttpResponse serve(ServiceRequestContext context, HttpRequest request) {
-        if (request.method() != HttpMethod.GET) {
+        if (request.method() != HttpMethod.GET && request.method() != HttpMethod.HEAD) {
             return HttpErrors.notAllowed(HttpMethod.GET);
         }
         if (!Utf8Targets.isValid(context)) {
             return HttpErrors.answer(Status.Code.INVALID_ARGUMENT, Utf8Targets.ERROR);
         }
-        CompletableFuture<HttpResponse> answer;
+        CompletableFuture<HttpResponse> response;
         try {
-            answer = answer(context, request);
+            response = respond(context, request);
         } catch (RuntimeException e) {
-            answer = CompletableFuture.failedFuture(e);
+            response = CompletableFuture.failedFuture(e);
         }
-        return HttpResponse.of(answer.exceptionally(failure ->
-                HttpErrors.answer(GrpcErrors.toGrpc(GrpcErrors.unwrap(failure)).getStatus())));
+        return HttpResponse.of(response.exceptionally(SpringErrors::response));
     }
 
-    private CompletableFuture<HttpResponse> answer(ServiceRequestContext context, HttpRequest request) {
-        Wanted wanted = Wanted.of(context.decodedPath().substring(PATH.length()));
-        RequestHeaders headers = request.headers();
+    private CompletableFuture<HttpResponse> respond(ServiceRequestContext context, HttpRequest http) {
+        ConfigRequest request = ConfigRequest.parse(
+                context.decodedPath().substring(PATH.length()),
+                context.queryParams().contains("useDefaultLabel"));
+        RequestHeaders headers = http.headers();
         String token = headers.get(TOKEN, "");
         if (!token.isEmpty() && !headers.contains(HttpHeaderNames.AUTHORIZATION)) {
             context.updateRequest(
-                    request.withHeaders(headers.toBuilder().set(HttpHeaderNames.AUTHORIZATION, "Bearer " + token)));
+                    http.withHeaders(headers.toBuilder().set(HttpHeaderNames.AUTHORIZATION, "Bearer " + token)));
         }
-        Entries entries = new Entries(
-                store.by(context),
-                headers.get("x-store-namespace", ""),
-                wanted.label().isEmpty() ? GROUP : wanted.label(),
-                reader(headers));
-        boolean resolve = !"false".equals(context.queryParam("resolvePlaceholders"));
-        CompletableFuture<List<ConfigEntry>> read = LargeBodies.gather(
-                context, () -> entries.read(wanted.names(), bytes -> LargeBodies.need(context, bytes)));
-        return read.thenCompose(found -> {
-            if (!found.isEmpty() || wanted.label().isEmpty()) {
-                return CompletableFuture.completedFuture(written(context, wanted, found, resolve));
-            }
-            // Who names several labels goes on to the next one if there is no such label.
-            return entries.exist()
-                    .thenApply(exists -> exists
-                            ? written(context, wanted, found, resolve)
-                            : HttpErrors.answer(
-                                    Status.Code.NOT_FOUND,
-                                    "label: " + wanted.label() + " (expected: a group with configuration)"));
-        });
+        EntryReader reader =
+                new EntryReader(store.by(context), headers.get("x-store-namespace", ""), instance(headers));
+        boolean resolve = request.form() == ConfigRequest.Form.SOURCES || resolvePlaceholders(context);
+        MediaType accepted = accepted(headers);
+        return groups(reader, request)
+                .thenApply(groups -> new Responses(request, groups, platform, accepted, resolve))
+                .thenCompose(responses -> LargeBodies.gather(context, () -> new Snapshot(
+                                reader, bytes -> LargeBodies.need(context, bytes), context.blockingTaskExecutor())
+                        .compute(responses::compute)))
+                .thenCompose(response -> requireGroups(reader, response.emptyGroups())
+                        .thenApply(done -> LargeBodies.send(context, response.type(), response.body())));
     }
 
-    /** Who asks, for whom a gray release may hold another version. */
-    private static ConfigInstance reader(RequestHeaders headers) {
-        ConfigInstance.Builder reader = ConfigInstance.newBuilder().setId(headers.get("x-store-instance", ""));
-        for (String label : headers.get("x-store-labels", "").split(",", -1)) {
-            int equals = label.indexOf('=');
-            if (equals > 0) {
-                reader.putLabels(
-                        label.substring(0, equals).strip(),
-                        label.substring(equals + 1).strip());
-            } else if (!label.isBlank()) {
-                throw new StoreException(
-                        ErrorCode.INVALID_ARGUMENT,
-                        "x-store-labels: " + PrintableText.of(label) + " (expected: NAME=VALUE,…)");
-            }
-        }
-        return reader.build();
+    private static CompletableFuture<List<String>> groups(EntryReader reader, ConfigRequest request) {
+        List<CompletableFuture<String>> groups =
+                request.labels().stream().map(reader::group).toList();
+        return CompletableFuture.allOf(groups.toArray(CompletableFuture[]::new))
+                .thenApply(done -> groups.stream().map(CompletableFuture::join).toList());
     }
 
-    private static HttpResponse written(
-            ServiceRequestContext context, Wanted wanted, List<ConfigEntry> entries, boolean resolve) {
-        List<PropertySource> sources = PropertySource.of(entries, wanted.profiles());
-        return switch (wanted.form()) {
-            case SOURCES -> json(context, sources(wanted, entries, sources));
-            case JSON -> json(context, Written.tree(Merged.of(sources, resolve)));
-            case PROPERTIES -> text(context, Written.properties(Merged.of(sources, resolve)));
-            case YML, YAML -> text(context, Written.yaml(Merged.of(sources, resolve)));
+    /** An unknown label is 404, so that a client with several labels tries the next one. */
+    private static CompletableFuture<Void> requireGroups(EntryReader reader, List<String> groups) {
+        return CompletableFuture.allOf(groups.stream()
+                .filter(group -> !group.equals(EntryReader.DEFAULT_GROUP))
+                .map(group -> reader.mayExist(group).thenAccept(exists -> {
+                    if (!exists) {
+                        throw SpringErrors.notFound("label: " + group + " (expected: a group with configuration)");
+                    }
+                }))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    private static boolean resolvePlaceholders(ServiceRequestContext context) {
+        String value = context.queryParams().get("resolvePlaceholders", "");
+        return switch (value.strip().toLowerCase(Locale.ROOT)) {
+            case "", "true", "on", "yes", "1" -> true;
+            case "false", "off", "no", "0" -> false;
+            default ->
+                throw SpringErrors.badRequest(
+                        "resolvePlaceholders: " + PrintableText.of(value) + " (expected: true or false)");
         };
     }
 
-    private static ObjectNode sources(Wanted wanted, List<ConfigEntry> entries, List<PropertySource> sources) {
-        ObjectNode json = JSON.createObjectNode()
-                .put(
-                        "name",
-                        String.join(
-                                ",",
-                                wanted.applications()
-                                        .subList(1, wanted.applications().size())));
-        wanted.profiles().forEach(json.putArray("profiles")::add);
-        json.put("label", wanted.label().isEmpty() ? null : wanted.label());
-        // Tells two states apart; the revision of the newest entry among them.
-        json.put(
-                "version",
-                entries.stream().mapToLong(ConfigEntry::getRevision).max().stream()
-                        .mapToObj(Long::toString)
-                        .findFirst()
-                        .orElse(null));
-        json.putNull("state");
-        ArrayNode list = json.putArray("propertySources");
-        for (PropertySource source : sources) {
-            ObjectNode values = list.addObject().put("name", source.name()).putObject("source");
-            source.values().forEach(values::set);
+    private static MediaType accepted(RequestHeaders headers) {
+        // Armeria sorts the header's types by their quality.
+        for (MediaType type : headers.accept()) {
+            for (MediaType offered : OFFERED) {
+                if (offered.belongsTo(type.withoutParameters())) {
+                    return offered;
+                }
+            }
         }
-        return json;
+        return MediaType.JSON;
     }
 
-    private static HttpResponse json(ServiceRequestContext context, Object tree) {
-        try {
-            return LargeBodies.send(context, MediaType.JSON, HttpData.wrap(JSON.writeValueAsBytes(tree)));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("an answer cannot be written as JSON", e);
+    /** Returns the caller's identity for canary releases. */
+    private static ConfigInstance instance(RequestHeaders headers) {
+        ConfigInstance.Builder instance = ConfigInstance.newBuilder().setId(headers.get("x-store-instance", ""));
+        for (String label : headers.get("x-store-labels", "").split(",", -1)) {
+            int equals = label.indexOf('=');
+            if (equals > 0) {
+                instance.putLabels(
+                        label.substring(0, equals).strip(),
+                        label.substring(equals + 1).strip());
+            } else if (!label.isBlank()) {
+                throw SpringErrors.badRequest(
+                        "x-store-labels: " + PrintableText.of(label) + " (expected: NAME=VALUE,…)");
+            }
         }
-    }
-
-    private static HttpResponse text(ServiceRequestContext context, String text) {
-        return LargeBodies.send(context, MediaType.PLAIN_TEXT_UTF_8, HttpData.ofUtf8(text));
+        return instance.build();
     }
 }

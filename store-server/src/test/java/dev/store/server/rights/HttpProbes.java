@@ -155,6 +155,8 @@ final class HttpProbes {
                     "own,NAME/default",
                     "own/NAME",
                     "own/default/NAME",
+                    "own/default/main/NAME.yml",
+                    "own/default/NAME/NAME",
                     "NAME-default.yml",
                     "NAME/NAME-default.properties")) {
                 for (String namespace : List.of("", Canaries.TENANT)) {

@@ -34,7 +34,7 @@ class SpringConfigTest extends OneNode {
         assertThat(answer.json().path("name").asText()).isEqualTo("order");
         assertThat(answer.json().path("profiles").toString()).isEqualTo("[\"a\",\"b\"]");
         assertThat(answer.json().path("version").asLong()).isPositive();
-        assertThat(answer.json().path("state").isNull()).isTrue();
+        assertThat(answer.json().path("state").textValue()).isEmpty();
         assertThat(spring.get("order/a/spring").sources()).startsWith("store:spring/order-a.json");
     }
 
@@ -51,8 +51,8 @@ class SpringConfigTest extends OneNode {
                         .path(0)
                         .path("source")
                         .toString())
-                .isEqualTo("{\"db.hosts[0]\":\"a\",\"db.hosts[1]\":\"b\",\"db.port\":5432,\"db.ratio\":\"1.10\","
-                        + "\"db.on\":true,\"db.none\":\"\",\"db[/x.y]\":1,\"db.few\":\"\"}");
+                .isEqualTo("{\"db.hosts[0]\":\"a\",\"db.hosts[1]\":\"b\",\"db.port\":5432,\"db.ratio\":1.1,"
+                        + "\"db[true]\":true,\"db.none\":\"\",\"db[/x.y]\":1,\"db.few\":\"\"}");
     }
 
     @Test
@@ -82,12 +82,12 @@ class SpringConfigTest extends OneNode {
                 "list: [4]\nurl: jdbc:${host:none}/${files/application.yml:nested.x}\nkeep: ${HOME}\nd: '${z:${host}}'");
 
         assertThat(spring.get("files/app-prod.yml").body())
-                .isEqualTo("d: db\nhost: db\nkeep: '${HOME}'\nlist:\n- 4\nnested:\n  x: 1\nurl: jdbc:db/1\n");
+                .isEqualTo("host: db\nnested:\n  x: 1\nurl: jdbc:db/1\nkeep: ${HOME}\nd: db\nlist:\n- 4\n");
         assertThat(spring.get("files/app-prod.properties").body())
-                .isEqualTo("d: db\nhost: db\nkeep: ${HOME}\nlist[0]: 4\nnested.x: 1\nurl: jdbc:db/1\n");
+                .isEqualTo("host: db\nnested.x: 1\nurl: jdbc:db/1\nkeep: ${HOME}\nd: db\nlist[0]: 4\n");
         assertThat(spring.get("files/app-prod.json?resolvePlaceholders=false").body())
-                .isEqualTo("{\"d\":\"${z:${host}}\",\"host\":\"db\",\"keep\":\"${HOME}\",\"list\":[4],"
-                        + "\"nested\":{\"x\":1},\"url\":\"jdbc:${host:none}/1\"}");
+                .isEqualTo("{\"host\":\"db\",\"nested\":{\"x\":1},\"url\":\"jdbc:${host:none}/1\","
+                        + "\"keep\":\"${HOME}\",\"d\":\"${z:${host}}\",\"list\":[4]}");
     }
 
     @Test
@@ -125,13 +125,56 @@ class SpringConfigTest extends OneNode {
     }
 
     @Test
+    void importsAndProfileGroupsAreFollowed() {
+        spring.publish("imports/app.yml", CONFIG_TYPE_YAML, """
+                spring.config.import: [db.yml, "optional:none.yml", "store:imports-shared/all.properties"]
+                spring.profiles: {include: metrics, group: {prod: [pool]}}
+                """);
+        for (String entry : List.of("db.yml", "db-pool.yml", "app-metrics.yml", "app-prod.yml")) {
+            spring.publish("imports/" + entry, CONFIG_TYPE_YAML, "a: 1");
+        }
+        spring.publish("imports-shared/all.properties", CONFIG_TYPE_PROPERTIES, "a=1");
+
+        assertThat(spring.get("app/prod/imports").sources().replace("store:imports", ""))
+                .isEqualTo("/db-pool.yml /app-metrics.yml /app-prod.yml -shared/all.properties /db.yml /app.yml");
+    }
+
+    @Test
+    void anEncryptedValueGoesOnlyToTheClientThatDecryptsIt() {
+        spring.publish("cipher/app.yml", CONFIG_TYPE_YAML, "password: '{cipher}00'");
+        spring.publish("cipher/db.conf", CONFIG_TYPE_TEXT, "${password}");
+
+        for (String path : List.of("app/x/cipher", "cipher/app-x.yml", "app/x/cipher/db.conf")) {
+            assertThat(spring.get(path).status()).as(path).isEqualTo(500);
+            assertThat(spring.get(path).body()).contains("the property password has a {cipher} value");
+        }
+        assertThat(spring.get("app/x/cipher", "Accept", Responses.V2.toString()).body())
+                .contains("{\"value\":\"{cipher}00\",\"origin\":\"1:11\"}");
+    }
+
+    @Test
+    void plainFilesAndTheLabelsOfGitAreServed() {
+        spring.publish("spring/web.yml", CONFIG_TYPE_YAML, "port: 80");
+        spring.publish("spring/nginx.conf", CONFIG_TYPE_TEXT, "listen ${port};");
+        spring.publish("spring/nginx-prod.conf", CONFIG_TYPE_TEXT, "listen ${port} ssl;");
+
+        assertThat(spring.get("web/dev/main/nginx.conf").body()).isEqualTo("listen 80;");
+        assertThat(spring.get("web/prod/nginx.conf?useDefaultLabel").body()).isEqualTo("listen 80 ssl;");
+        assertThat(spring.get("web/dev/master").sources()).contains("store:spring/web.yml");
+
+        spring.publish("master/web.yml", CONFIG_TYPE_YAML, "port: 81");
+        assertThat(spring.get("web/dev/master").sources()).isEqualTo("store:master/web.yml");
+        assertThat(spring.get("web/dev/master,main").sources()).endsWith(" store:master/web.yml");
+    }
+
+    @Test
     void badRequestsAreToldWhatIsExpected() {
         spring.publish("bad/app", CONFIG_TYPE_TEXT, "hello");
         spring.publish("bad/loop.yml", CONFIG_TYPE_YAML, "a: ${b}\nb: ${a}");
 
         assertThat(spring.get("app").body()).contains("expected: APPLICATION/PROFILE");
-        assertThat(spring.get("app.yml").status()).isEqualTo(400);
-        assertThat(spring.get("a/b/c/d").status()).isEqualTo(400);
+        assertThat(spring.get("app.yml").status()).isEqualTo(404);
+        assertThat(spring.get("a/b/c/d").status()).isEqualTo(404);
         assertThat(spring.get("app/x/feature(_)1").body()).contains("feature/1").contains("expected");
         assertThat(spring.get("app/1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16,17").body())
                 .contains("profiles: more than 16");

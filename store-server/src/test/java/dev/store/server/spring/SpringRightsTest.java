@@ -14,6 +14,7 @@ import dev.store.server.testing.OneNode;
 import dev.store.server.testing.TestRights;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Who gets configuration over Spring Cloud Config's interface: whoever may read its entries. */
@@ -66,6 +67,17 @@ class SpringRightsTest extends OneNode {
         assertThat(status("X-Config-Token", TestRights.secret("other"))).isEqualTo(403);
         assertThat(status("Authorization", basic("payments", "wrong"))).isEqualTo(401);
         assertThat(status("Authorization", "Basic ???")).isEqualTo(401);
+        assertThat(spring.get("payments/default/main", "Authorization", right).sources())
+                .isEqualTo("store:spring/payments.yml");
+        SpringClient.publish(rights.as("root"), "spring/secret.yml", ConfigType.CONFIG_TYPE_YAML, "a: 2");
+        SpringClient.publish(
+                rights.as("root"),
+                "spring/payments-x.yml",
+                ConfigType.CONFIG_TYPE_YAML,
+                "spring.config.import: secret.yml");
+        for (String path : List.of("payments/x", "payments/default/main/secret.yml")) {
+            assertThat(spring.get(path, "Authorization", right).status()).isEqualTo(403);
+        }
         assertThat(spring.get("orders/default", "Authorization", right).status())
                 .isEqualTo(403);
 
