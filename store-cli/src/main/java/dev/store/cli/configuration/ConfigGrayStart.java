@@ -40,6 +40,7 @@ final class ConfigGrayStart extends ConfigGrayChange {
         ConfigDraft draft = options.draft(context, target.entry, target.content);
         ConfigGrayResponse response =
                 calls.unary(ConfigMethods.startGray(), request.setDraft(draft).build());
+        ContentWarnings.fromServer(context, response.getWarningsList());
         ContentWarnings.emptyCanary(context, namespace(), draft);
         return print(target.entry, response, "gray");
     }

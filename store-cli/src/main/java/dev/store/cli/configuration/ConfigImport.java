@@ -76,6 +76,7 @@ final class ConfigImport extends CallCommand {
         long revision = 0;
         for (List<ConfigDraft> drafts : releases) {
             ConfigPublishResponse response = publish(calls, drafts, true);
+            ContentWarnings.fromServer(context, response.getWarningsList());
             tried.addAll(response.getOutcomesList());
             drafts.forEach(draft -> ContentWarnings.envAsProperties(context, draft, null));
             if (dryRun) {

@@ -79,6 +79,7 @@ final class ConfigPublish extends CallCommand {
         }
         ConfigPublishResponse response = calls.unary(ConfigMethods.publish(), request.build());
         ConfigText.printOutcomes(this, response.getHeader().getRevision(), response.getOutcomesList(), dryRun);
+        ContentWarnings.fromServer(context, response.getWarningsList());
         ContentWarnings.emptied(context, namespace(), request.getDraftsList(), response.getOutcomesList(), dryRun);
         return ExitCode.OK;
     }

@@ -69,6 +69,7 @@ final class ConfigSchemaSet extends CallCommand {
                         .setAuthor(words.author(context))
                         .setComment(words.comment)
                         .build());
+        ContentWarnings.fromServer(context, response.getWarningsList());
         if (dryRun) {
             return violations(response);
         }

@@ -40,6 +40,11 @@ final class ContentWarnings {
         }
     }
 
+    /** Prints the warnings of a response. */
+    static void fromServer(Context context, List<String> warnings) {
+        warnings.forEach(warning -> warn(context, warning.replaceAll("\\p{Cc}", "?")));
+    }
+
     /** Warns if the draft of a canary release has no values. */
     static void emptyCanary(Context context, String namespace, ConfigDraft draft) {
         if (isEmpty(draft)) {

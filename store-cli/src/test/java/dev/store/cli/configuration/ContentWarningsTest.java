@@ -33,7 +33,12 @@ class ContentWarningsTest {
     @BeforeAll
     static void start() throws IOException {
         member = ScriptedMember.answering(
-                unary(ConfigGrpc.getStartGrayMethod(), request -> ConfigGrayResponse.getDefaultInstance()),
+                unary(ConfigGrpc.getStartGrayMethod(), request -> ConfigGrayResponse.newBuilder()
+                        .addAllWarnings(
+                                request.getDraft().getKey().getGroup().equals("warned")
+                                        ? List.of("from the server")
+                                        : List.of())
+                        .build()),
                 unary(ConfigGrpc.getPublishMethod(), request -> {
                     ConfigPublishResponse.Builder response = ConfigPublishResponse.newBuilder();
                     request.getDraftsList()
@@ -64,6 +69,12 @@ class ContentWarningsTest {
             assertThat(warnings(content, "config", "publish", entry, "-", "-n", "shop"))
                     .contains("warning", "`store config rollback " + entry + " 2 -n shop`");
         }
+    }
+
+    @Test
+    void theWarningsOfTheServerArePrinted() {
+        assertThat(warnings("a: NO", "config", "gray", "start", "warned/a.yaml", "-", "--percent", "1"))
+                .contains("store: warning: from the server");
     }
 
     @Test

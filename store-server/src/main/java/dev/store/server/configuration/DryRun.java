@@ -41,7 +41,7 @@ final class DryRun {
                     response.addOutcomes(outcome);
                 }
                 release.checkTogether(versions, RecordCommand.by(order.by()), revision);
-                return response.build();
+                return response.addAllWarnings(release.warnings()).build();
             });
         });
     }

@@ -20,7 +20,9 @@ import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.records.RecordCommand;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 
 /** Gray releases: begun or changed, promoted, aborted. */
@@ -36,6 +38,7 @@ final class GrayChanges {
         final Caller caller;
         final EntryName name;
         final boolean endsGray;
+        final Set<String> warnings = new ConcurrentSkipListSet<>();
 
         Change(Caller caller, EntryName name, boolean endsGray) {
             this.caller = caller;
@@ -59,6 +62,7 @@ final class GrayChanges {
                     .setHeader(parts.headers().at(result.getRevision()))
                     .setVersion(endsGray ? before.getGrayVersion() : after.getGrayVersion())
                     .setNewestVersion(after.getDeleted() ? 0 : after.getNewestVersion())
+                    .addAllWarnings(warnings)
                     .build();
         }
     }
@@ -76,7 +80,7 @@ final class GrayChanges {
                             name.key(RecordKind.CONFIG_GRAY), state == null ? 0 : state.grayModRevision());
                     ConfigGrayRule rule = rule(name, state, request);
                     long number = request.hasDraft()
-                            ? putVersion(command, revision, name, state, request, caller)
+                            ? putVersion(command, revision, name, state, request, this)
                             : keepVersion(command, name, state);
                     command.put(
                             name.key(RecordKind.CONFIG_GRAY),
@@ -109,7 +113,8 @@ final class GrayChanges {
             EntryName name,
             @Nullable EntryState state,
             ConfigStartGrayRequest request,
-            Caller caller) {
+            Change change) {
+        Caller caller = change.caller;
         Release.Item item = new Release.Item(name, request.getDraft());
         Release.Order order = new Release.Order(
                 List.of(item),
@@ -126,6 +131,7 @@ final class GrayChanges {
         Release release = new Release(parts, order);
         ConfigEntry next =
                 release.version(item, state, order).toBuilder().setGray(true).build();
+        change.warnings.addAll(release.warnings());
         release.checkTogether(Map.of(name, next), command, revision);
         long newest = state == null ? 0 : state.record().getNewestVersion();
         long firstKept = parts.judge().firstKept(name, state, 1, next.getVersion(), newest);

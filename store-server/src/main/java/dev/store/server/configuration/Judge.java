@@ -20,6 +20,7 @@ import dev.store.server.records.RecordCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -78,21 +79,25 @@ final class Judge {
                 || view.schema(name.wholeGroup()) != null;
     }
 
-    /** Refuses content that is not well-formed, or that a schema or the rule of its group forbids. */
-    void content(EntryName name, ConfigType type, ByteString content) {
+    /**
+     * Refuses content that is not well-formed, or that a schema or the rule of its group forbids.
+     *
+     * @return how Spring's reading of the content differs from what a schema has checked, if it does
+     */
+    Optional<String> content(EntryName name, ConfigType type, ByteString content) {
         AttachedSchema own = view.schema(name);
         AttachedSchema group = view.schema(name.wholeGroup());
         ContentRule rule = rules.get(name.group());
         if (own == null && group == null && rule == null) {
             Content.check(name, type, content);
-            return;
+            return Optional.empty();
         }
         JsonNode tree = Content.tree(name, type, content);
         if (rule != null) {
             rule.check(new ContentRule.Draft(name.name(), type, content));
         }
         if (own == null && group == null) {
-            return;
+            return Optional.empty();
         }
         if (tree == null) {
             throw new StoreException(
@@ -107,6 +112,7 @@ final class Judge {
                 schema.check(name, tree);
             }
         }
+        return SpringReading.difference(type, content, tree);
     }
 
     /**

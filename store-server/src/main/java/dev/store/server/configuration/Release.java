@@ -2,6 +2,8 @@ package dev.store.server.configuration;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigCause;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEntry;
@@ -24,7 +26,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 
 /** The publication of entries as one transaction. */
@@ -54,6 +58,7 @@ final class Release implements Mutations.Change<ConfigPublishResponse> {
 
     private final ConfigParts parts;
     private final Order order;
+    private final Set<String> warnings = new ConcurrentSkipListSet<>();
 
     Release(ConfigParts parts, Order order) {
         this.parts = parts;
@@ -110,7 +115,7 @@ final class Release implements Mutations.Change<ConfigPublishResponse> {
                     .setPreviousVersion(before));
         }
         if (!changes) {
-            return Mutations.Plan.unchanged(unchanged.build());
+            return Mutations.Plan.unchanged(unchanged.addAllWarnings(warnings).build());
         }
         checkTogether(versions, command, revision);
         Judge.demandNoNewSchema(command, order.drafts.stream().map(Item::name).toList(), revision);
@@ -179,8 +184,23 @@ final class Release implements Mutations.Change<ConfigPublishResponse> {
                 next.setDescription(kept.getDescription());
             }
         }
-        parts.judge().content(item.name, next.getType(), draft.getContent());
+        parts.judge().content(item.name, next.getType(), draft.getContent()).ifPresent(difference -> {
+            // A rollback restores content that applications have already run with.
+            if (item.name.group().equals(SpringReading.GROUP) && from.cause != ConfigCause.CONFIG_CAUSE_ROLLBACK) {
+                throw new StoreException(
+                        ErrorCode.SCHEMA_VIOLATED,
+                        "content of " + item.name + ": " + difference,
+                        Map.of("path", "", "reason", difference),
+                        null);
+            }
+            warnings.add(item.name + ": " + difference);
+        });
         return next.build();
+    }
+
+    /** The warnings about the versions that have been planned. */
+    Set<String> warnings() {
+        return warnings;
     }
 
     static boolean differs(@Nullable EntryState state, ConfigEntry next) {
@@ -197,7 +217,7 @@ final class Release implements Mutations.Change<ConfigPublishResponse> {
 
     @Override
     public ConfigPublishResponse answer(CommandResult result) {
-        return answer(parts, result);
+        return answer(parts, result).toBuilder().addAllWarnings(warnings).build();
     }
 
     static ConfigPublishResponse answer(ConfigParts parts, CommandResult result) {

@@ -24,7 +24,10 @@ import dev.store.server.records.RecordCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
 
 /** Schemas: attached, detached, listed. */
 final class SchemaChanges {
@@ -52,6 +55,7 @@ final class SchemaChanges {
         private final EntryName target;
         private final ConfigSetSchemaRequest request;
         private final JsonSchema schema;
+        private final Set<String> warnings = new ConcurrentSkipListSet<>();
 
         Attach(Caller caller, EntryName target, ConfigSetSchemaRequest request, JsonSchema schema) {
             this.caller = caller;
@@ -73,6 +77,7 @@ final class SchemaChanges {
                     return Mutations.Plan.unchanged(ConfigSetSchemaResponse.newBuilder()
                             .setHeader(parts.headers().at(stored.revision()))
                             .addAllViolations(violations)
+                            .addAllWarnings(warnings)
                             .build());
                 }
                 if (!violations.isEmpty() && !request.getForce()) {
@@ -123,6 +128,14 @@ final class SchemaChanges {
                     ? List.of(new JsonSchema.Violation(
                             "", "type " + Content.typeName(entry.getType()) + " cannot be held against a schema"))
                     : schema.violations(tree);
+            Optional<String> difference = tree != null && found.isEmpty()
+                    ? SpringReading.difference(entry.getType(), entry.getContent(), tree)
+                    : Optional.empty();
+            if (difference.isPresent() && name.group().equals(SpringReading.GROUP)) {
+                found = List.of(new JsonSchema.Violation("", difference.get()));
+            } else if (difference.isPresent() && warnings.size() < MAX_VIOLATIONS) {
+                warnings.add(name + ": " + difference.get());
+            }
             for (JsonSchema.Violation violation : found) {
                 if (violations.size() < MAX_VIOLATIONS) {
                     violations.add(ConfigViolation.newBuilder()
@@ -139,6 +152,7 @@ final class SchemaChanges {
         public ConfigSetSchemaResponse answer(CommandResult result) {
             return ConfigSetSchemaResponse.newBuilder()
                     .setHeader(parts.headers().at(result.getRevision()))
+                    .addAllWarnings(warnings)
                     .build();
         }
     }

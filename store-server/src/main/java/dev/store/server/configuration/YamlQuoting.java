@@ -107,7 +107,8 @@ final class YamlQuoting implements Quoting {
             // Null for one that aliases make too large.
             return TreePath.text(tree, Limits.VALUE_BYTES);
         }
-        return isPlain(text) ? text : '"' + Quoting.escaped(text) + '"';
+        // A password such as 0123 or NO would become a number or a boolean for a parser of YAML 1.1.
+        return isPlain(text) && SpringReading.isUnambiguous(text) ? text : '"' + Quoting.escaped(text) + '"';
     }
 
     /** Whether a text needs no quotes to be read as it is. */

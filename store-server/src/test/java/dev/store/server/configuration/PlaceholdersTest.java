@@ -45,6 +45,14 @@ class PlaceholdersTest {
     }
 
     @Test
+    void aValueThatYaml11WouldReadDifferentlyIsQuoted() {
+        entry("g/p", ConfigType.CONFIG_TYPE_PROPERTIES, "pin=0123\ncountry=NO\nport=5432");
+
+        assertThat(resolve(ConfigType.CONFIG_TYPE_YAML, "- ${g/p:pin}\n- ${g/p:country}\n- ${g/p:port}"))
+                .isEqualTo("- \"0123\"\n- \"NO\"\n- 5432");
+    }
+
+    @Test
     void valuesAreFoundByPathPointerAndWholeContent() {
         entry("g/y", ConfigType.CONFIG_TYPE_YAML, "db: {hosts: [a, b], port: 1}\n'x.y': 2");
         entry("g/p", ConfigType.CONFIG_TYPE_PROPERTIES, "a.b.c=7\na.b=6");
