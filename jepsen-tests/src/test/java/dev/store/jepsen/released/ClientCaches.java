@@ -58,7 +58,8 @@ final class ClientCaches {
 
     private static long files(Path folder) {
         try (Stream<Path> files = Files.walk(folder)) {
-            return files.filter(Files::isRegularFile).count();
+            return files.filter(file -> Files.isRegularFile(file) && !file.endsWith(".complete"))
+                    .count();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot list " + folder, e);
         }

@@ -3,6 +3,7 @@ package dev.store.api.configuration;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.store.api.files.PrivateFiles;
 import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigSubscription;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -37,11 +38,40 @@ final class ConfigCache {
     private static final AtomicInteger WRITERS = new AtomicInteger();
 
     private final Path folder;
+    private final CacheMarkers markers;
     /** Two instances may have been given one folder: what they write at the same moment must not mix. */
     private final String partSuffix = "." + ProcessHandle.current().pid() + "-" + WRITERS.incrementAndGet() + ".part";
 
     ConfigCache(Path folder, String namespace) {
         this.folder = folder.resolve(namespace.isEmpty() ? "default" : namespace);
+        this.markers = new CacheMarkers(this.folder);
+    }
+
+    /** Records that a first run has begun to write, so that its files do not count as complete. */
+    void markIncomplete() {
+        if (files().isEmpty()) {
+            markers.create();
+        }
+    }
+
+    /** Records that all entries of a subscription have been written. */
+    void markComplete(ConfigSubscription subscription) {
+        markers.add(subscription);
+    }
+
+    /** Returns whether an entry of the subscription that has no file is known not to exist. */
+    boolean isComplete(ConfigSubscription subscription) {
+        boolean damaged = subscription.getEntriesList().stream()
+                .map(key -> file(ConfigName.of(key)))
+                .anyMatch(file -> Files.exists(file) && readable(file) == null);
+        if (damaged) {
+            return false;
+        }
+        if (markers.exist()) {
+            return markers.cover(subscription);
+        }
+        // Earlier releases wrote no markers.
+        return names().stream().anyMatch(name -> CacheMarkers.follows(subscription, name));
     }
 
     /**

@@ -66,6 +66,18 @@ public final class ConfigClient {
         return get(ConfigGetRequest.newBuilder().setKey(key(entry)).setResolve(true));
     }
 
+    /**
+     * The version that an instance is meant to see, with placeholders replaced by the values that this instance is meant to see. Fails
+     * with PLACEHOLDER_UNRESOLVED if a value is missing. The result also has its {@linkplain ConfigVersion#json JSON form}.
+     */
+    public CompletableFuture<ConfigVersion> resolved(String entry, Identity instance) {
+        return get(ConfigGetRequest.newBuilder()
+                .setKey(key(entry))
+                .setSeenBy(instance.toProto())
+                .setResolve(true)
+                .setWithJson(true));
+    }
+
     /** The version that an instance is meant to see. */
     public CompletableFuture<ConfigVersion> seenBy(String entry, Identity instance) {
         return get(ConfigGetRequest.newBuilder().setKey(key(entry)).setSeenBy(instance.toProto()));

@@ -49,7 +49,8 @@ public final class ConfigPlan {
 
     /**
      * Keeps what was given last in this folder, and begins with it if no member answers in time, so that an instance can
-     * start while the whole cluster is down. One folder for each instance.
+     * start while the whole cluster is down. One folder for each instance. The files are used only if an earlier run has saved all
+     * followed entries; until then, the subscription waits for the cluster.
      */
     public ConfigPlan cachedIn(Path folder) {
         return new ConfigPlan(calls, subscription, new ConfigCache(folder, calls.namespace()), cacheAfter);

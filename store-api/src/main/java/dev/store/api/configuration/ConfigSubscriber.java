@@ -366,6 +366,7 @@ public final class ConfigSubscriber implements AutoCloseable {
         if (!swept && files != null) {
             swept = true;
             files.sweep(name -> follows(name) && !given.containsKey(name));
+            files.complete(subscription);
         }
         // Another member does not know yet what runs here.
         given.forEach((name, version) -> acknowledge(version, failed.getOrDefault(name, "")));
@@ -422,13 +423,11 @@ public final class ConfigSubscriber implements AutoCloseable {
     }
 
     private boolean follows(ConfigName name) {
-        return subscription.getEntriesCount() + subscription.getGroupsCount() == 0
-                || subscription.getGroupsList().contains(name.group())
-                || subscription.getEntriesList().contains(name.toKey());
+        return CacheMarkers.follows(subscription, name);
     }
 
     private void beginFromCache() {
-        if (begun.isDone() || files == null) {
+        if (begun.isDone() || files == null || !files.isComplete(subscription)) {
             return;
         }
         for (ConfigVersion version : files.read()) {

@@ -51,6 +51,11 @@ public final class ConfigVersion {
         return Bytes.of(entry.getContent());
     }
 
+    /** The content as JSON. It is empty for text, XML and several YAML documents, and if the read did not ask for it. */
+    public String json() {
+        return entry.getJson().toStringUtf8();
+    }
+
     /** Bytes of the content, also where it was not asked for. */
     public long sizeBytes() {
         return entry.getSizeBytes();

@@ -1,14 +1,18 @@
 package dev.store.api.configuration;
 
+import dev.store.api.v1.ConfigSubscription;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The local files of a subscription. At its begin they may be thousands: what is not written within a moment is written when the
@@ -24,6 +28,13 @@ final class LocalFiles {
     private final long momentNanos;
     private final Map<ConfigName, ConfigVersion> waiting = new LinkedHashMap<>();
     private long spentNanos;
+    private boolean hasWritten;
+
+    /** The entries whose last write has failed. */
+    private final Set<ConfigName> unsaved = new HashSet<>();
+
+    /** The subscription to mark as complete once everything has been written. */
+    private @Nullable ConfigSubscription completing;
 
     /** @param failures told what could not be written or read */
     LocalFiles(ConfigCache cache, Consumer<RuntimeException> failures) {
@@ -41,6 +52,30 @@ final class LocalFiles {
         List<ConfigVersion> versions = new ArrayList<>();
         guarded(() -> versions.addAll(cache.read()));
         return versions;
+    }
+
+    /** Returns whether an earlier run has saved all entries of the subscription. */
+    boolean isComplete(ConfigSubscription subscription) {
+        try {
+            return cache.isComplete(subscription);
+        } catch (UncheckedIOException e) {
+            failures.accept(e);
+            return false;
+        }
+    }
+
+    /** Notes that all entries of the subscription have been passed to {@link #keep}. */
+    void complete(ConfigSubscription subscription) {
+        completing = subscription;
+        markIfWritten();
+    }
+
+    private void markIfWritten() {
+        ConfigSubscription subscription = completing;
+        if (subscription != null && waiting.isEmpty() && unsaved.isEmpty()) {
+            completing = null;
+            guarded(() -> cache.markComplete(subscription));
+        }
     }
 
     /** Keeps a version, or that an entry is gone; true if there is something for {@link #writeSome} to do. */
@@ -69,13 +104,20 @@ final class LocalFiles {
         Iterator<ConfigVersion> first = waiting.values().iterator();
         ConfigVersion version = first.next();
         first.remove();
+        unsaved.add(version.name());
         guarded(() -> {
+            if (!hasWritten) {
+                cache.markIncomplete();
+                hasWritten = true;
+            }
             if (version.deleted()) {
                 cache.remove(version.name());
             } else {
                 cache.write(version);
             }
+            unsaved.remove(version.name());
         });
+        markIfWritten();
     }
 
     /** Removes the files of entries that ended while nobody followed them here. */

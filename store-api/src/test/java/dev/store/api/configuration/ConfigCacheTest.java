@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigSubscription;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -16,6 +17,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ConfigCacheTest {
     private static final FileTime LONG_AGO = FileTime.fromMillis(1_000);
+    private static final ConfigSubscription ENTRY = ConfigSubscription.newBuilder()
+            .addEntries(ConfigName.of("g/n").toKey())
+            .build();
+    private static final ConfigSubscription GROUP =
+            ConfigSubscription.newBuilder().addGroups("g").build();
 
     @TempDir
     Path folder;
@@ -83,6 +89,41 @@ class ConfigCacheTest {
 
         assertThat(files.writeSome()).isFalse();
         assertThat(kept()).isEqualTo("two");
+    }
+
+    @Test
+    void filesAreCompleteOnlyAfterAllOfThemHaveBeenWritten() {
+        LocalFiles files = new LocalFiles(cache(), failure -> {}, 0);
+        assertThat(files.isComplete(ENTRY)).isFalse();
+
+        files.keep(version(1, "one"));
+        files.writeSome();
+        assertThat(files.isComplete(ENTRY)).isFalse();
+        files.keep(version(2, "two"));
+        files.complete(ENTRY);
+        assertThat(files.isComplete(ENTRY)).isFalse();
+
+        files.writeSome();
+        assertThat(files.isComplete(ENTRY)).isTrue();
+        assertThat(files.isComplete(GROUP)).isFalse();
+    }
+
+    @Test
+    void aCompleteGroupCoversItsEntriesUnlessTheirFileIsDamaged() throws Exception {
+        cache().markComplete(GROUP);
+        assertThat(cache().isComplete(ENTRY)).isTrue();
+        assertThat(cache().isComplete(ConfigSubscription.getDefaultInstance())).isFalse();
+
+        cache().write(version(1, "one"));
+        Files.writeString(folder.resolve("default/g/n.config"), "");
+        assertThat(cache().isComplete(ENTRY)).isFalse();
+    }
+
+    @Test
+    void theFilesOfAnEarlierReleaseAreCompleteWithoutAMarker() {
+        cache().write(version(1, "one"));
+
+        assertThat(cache().isComplete(ENTRY)).isTrue();
     }
 
     @Test
