@@ -1,12 +1,18 @@
 package dev.store.spring.config;
 
+import dev.store.api.Limits;
 import dev.store.api.configuration.Identity;
 import dev.store.spring.StoreProperties;
+import dev.store.spring.config.EntryResource.Kind;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.springframework.boot.bootstrap.BootstrapContextClosedEvent;
 import org.springframework.boot.bootstrap.BootstrapRegistry.InstanceSupplier;
 import org.springframework.boot.bootstrap.ConfigurableBootstrapContext;
@@ -19,15 +25,24 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.core.Ordered;
 
 /**
- * What {@code spring.config.import=store:…} names: {@code store:} the entries of the application in the usual group,
- * {@code store:GROUP/} in another one, {@code store:GROUP/NAME} one entry.
+ * Resolves {@code spring.config.import}: {@code store:} is the application's entries in the configured group, {@code store:GROUP/}
+ * those in another group, and {@code store:GROUP/NAME} one entry. Inside an entry, a plain file name is another entry of the same
+ * group, as it is another file in a Config Server's repository.
  */
 final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, Ordered {
+    static final String DEFAULT_GROUP = "spring";
+
     private static final String PREFIX = "store:";
     private static final String SHARED = "application";
 
-    /** The last one counts for most. */
-    private static final List<String> ENDINGS = List.of("", ".json", ".yaml", ".yml", ".properties");
+    /** By rising precedence. */
+    private static final List<String> EXTENSIONS = List.of("", ".toml", ".json", ".yaml", ".yml", ".properties");
+
+    private static final Pattern ENTRY_NAME =
+            Pattern.compile("(?!\\.)[\\w.@-]{1," + Limits.CONFIG_NAME_CHARACTERS + "}");
+
+    /** A file name, with optional hints for format and encoding. They have no effect, because an entry has a type and is UTF-8. */
+    private static final Pattern RELATIVE = Pattern.compile("(?:\\./)?([^/:\\[]*)(\\[.*])?");
 
     /** One instance, so that the bootstrap context calls it once however many imports add it. */
     private static final ApplicationListener<BootstrapContextClosedEvent> KEEP_BOOTSTRAP = EntryResolver::keepBootstrap;
@@ -40,7 +55,10 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
 
     @Override
     public boolean isResolvable(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-        return location.hasPrefix(PREFIX);
+        return location.hasPrefix(PREFIX)
+                || (context.getParent() instanceof EntryResource
+                        && Arrays.stream(location.split()).allMatch(part -> RELATIVE.matcher(part.getValue())
+                                .matches()));
     }
 
     @Override
@@ -50,10 +68,15 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
             return List.of(EntryResource.NONE);
         }
         share(context);
-        String named = location.getNonPrefixedValue(PREFIX);
-        return named.isEmpty() || named.endsWith("/")
-                ? List.of(resource(context, location, List.of("")))
-                : List.of(new EntryResource(List.of(named), location.isOptional(), true));
+        List<EntryResource> resources = new ArrayList<>();
+        for (ConfigDataLocation part : location.split()) {
+            String target = target(context, part);
+            resources.add(
+                    target.endsWith("/")
+                            ? new EntryResource(names(context, target, ""), part.isOptional(), Kind.APPLICATION)
+                            : new EntryResource(List.of(target), part.isOptional(), Kind.ENTRY));
+        }
+        return resources;
     }
 
     @Override
@@ -62,31 +85,57 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
         if (!EnabledPreview.isEnabled(context)) {
             return List.of();
         }
-        String named = location.getNonPrefixedValue(PREFIX);
-        List<String> suffixes = new ArrayList<>();
-        profiles.getAccepted().forEach(profile -> suffixes.add("-" + profile));
-        return !suffixes.isEmpty() && (named.isEmpty() || named.endsWith("/"))
-                ? List.of(resource(context, location, suffixes))
-                : List.of();
-    }
-
-    private static EntryResource resource(
-            ConfigDataLocationResolverContext context, ConfigDataLocation location, List<String> suffixes) {
-        ConfigProperties settings = settings(context.getBinder());
-        String named = location.getNonPrefixedValue(PREFIX);
-        String group = named.isEmpty() ? settings.group() + "/" : named;
-        List<String> applications = new ArrayList<>(List.of(SHARED));
-        String own = application(context.getBinder(), settings);
-        if (!own.equals(SHARED)) {
-            applications.add(own);
-        }
-        List<String> entries = new ArrayList<>();
-        for (String suffix : suffixes) {
-            for (String application : applications) {
-                ENDINGS.forEach(ending -> entries.add(group + application + suffix + ending));
+        Kind kind = profiles.getAccepted().equals(List.of("default")) ? Kind.VARIANTS : Kind.PROFILE_VARIANTS;
+        List<EntryResource> resources = new ArrayList<>();
+        for (ConfigDataLocation part : location.split()) {
+            String target = target(context, part);
+            List<String> entries = profiles.getAccepted().stream()
+                    .flatMap(profile -> variants(context, part, target, "-" + profile).stream())
+                    .toList();
+            if (!entries.isEmpty()) {
+                resources.add(new EntryResource(entries, part.isOptional(), kind));
             }
         }
-        return new EntryResource(entries, location.isOptional(), false);
+        return resources;
+    }
+
+    /** Returns {@code GROUP/NAME} for one entry, or {@code GROUP/} for the application's entries. */
+    private static String target(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
+        Matcher relative = RELATIVE.matcher(location.getValue());
+        if (context.getParent() instanceof EntryResource parent && relative.matches()) {
+            return parent.group() + "/" + relative.group(1);
+        }
+        String named = location.getNonPrefixedValue(PREFIX);
+        return named.isEmpty() ? settings(context.getBinder()).group() + "/" : named;
+    }
+
+    private static List<String> variants(
+            ConfigDataLocationResolverContext context, ConfigDataLocation location, String target, String suffix) {
+        if (target.endsWith("/")) {
+            return names(context, target, suffix);
+        }
+        if (location.hasPrefix(PREFIX)) {
+            return List.of();
+        }
+        int slash = target.indexOf('/') + 1;
+        String name = target.substring(slash);
+        boolean hinted =
+                location.getValue().contains("[.") || location.getValue().contains("[extension");
+        int dot = hinted ? -1 : name.lastIndexOf('.');
+        String variant = dot < 0 ? name + suffix : name.substring(0, dot) + suffix + name.substring(dot);
+        return ENTRY_NAME.matcher(variant).matches() ? List.of(target.substring(0, slash) + variant) : List.of();
+    }
+
+    /** Returns the application's entries by rising precedence, without the names that no entry can have. */
+    private static List<String> names(ConfigDataLocationResolverContext context, String group, String suffix) {
+        String own = application(context.getBinder(), settings(context.getBinder()));
+        return Stream.concat(
+                        Stream.of(SHARED), Arrays.stream(own.split(",", -1)).map(String::strip))
+                .distinct()
+                .flatMap(application -> EXTENSIONS.stream().map(extension -> application + suffix + extension))
+                .filter(name -> ENTRY_NAME.matcher(name).matches())
+                .map(name -> group + name)
+                .toList();
     }
 
     private static ConfigProperties settings(Binder binder) {
@@ -110,7 +159,7 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
         bootstrap.register(FollowedEntries.class, InstanceSupplier.from(() -> {
             StoreProperties store = binder.bindOrCreate("store", StoreProperties.class);
             ConfigProperties settings = settings(binder);
-            return new FollowedEntries(store.connect(), settings, identity(binder, store, settings));
+            return new FollowedEntries(store.connect(), store.namespace(), settings, identity(binder, store, settings));
         }));
         bootstrap.addCloseListener(EntryResolver::promote);
     }

@@ -4,34 +4,45 @@ import java.util.List;
 import java.util.Objects;
 import org.springframework.boot.context.config.ConfigDataResource;
 
-/** Entries that are imported together, {@code group/name}, those that count for more at the end. */
+/** Entries of one group that are imported together, as {@code group/name} and by rising precedence. */
 final class EntryResource extends ConfigDataResource {
     /** Stands for an import that is skipped. Spring Boot fails if a mandatory import resolves to no resource at all. */
-    static final EntryResource NONE = new EntryResource(List.of(), true, false);
+    static final EntryResource NONE = new EntryResource(List.of(), true, Kind.VARIANTS);
+
+    /** What the entries are, which decides what must exist. */
+    enum Kind {
+        /** One entry, which must exist. */
+        ENTRY,
+        /** The entries of an application. None has to exist, but their group must. */
+        APPLICATION,
+        /** The variants for the default profile. */
+        VARIANTS,
+        /** The variants for the active profiles, which also override the application's own profile-specific files. */
+        PROFILE_VARIANTS
+    }
 
     private final List<String> entries;
     private final boolean optional;
-    private final boolean required;
+    private final Kind kind;
 
-    /**
-     * Names what is imported.
-     *
-     * @param optional whether the application may start without an answer
-     * @param required whether there must be one of them
-     */
-    EntryResource(List<String> entries, boolean optional, boolean required) {
+    /** @param optional whether the application may start without these entries */
+    EntryResource(List<String> entries, boolean optional, Kind kind) {
         super(optional);
         this.entries = List.copyOf(entries);
         this.optional = optional;
-        this.required = required;
+        this.kind = kind;
     }
 
     List<String> entries() {
         return entries;
     }
 
-    boolean required() {
-        return required;
+    String group() {
+        return entries.get(0).substring(0, Math.max(0, entries.get(0).indexOf('/')));
+    }
+
+    Kind kind() {
+        return kind;
     }
 
     boolean optional() {
@@ -50,6 +61,9 @@ final class EntryResource extends ConfigDataResource {
 
     @Override
     public String toString() {
-        return entries.isEmpty() ? "store: (skipped)" : "store:" + entries.get(0);
+        if (entries.isEmpty()) {
+            return "store: (skipped)";
+        }
+        return "store:" + (kind == Kind.APPLICATION ? group() + "/" : entries.get(0));
     }
 }

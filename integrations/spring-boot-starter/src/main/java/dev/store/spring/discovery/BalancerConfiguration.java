@@ -1,7 +1,9 @@
 package dev.store.spring.discovery;
 
 import dev.store.spring.StoreProperties;
+import java.time.Duration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.loadbalancer.core.ReactorServiceInstanceLoadBalancer;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.annotation.Bean;
@@ -9,6 +11,8 @@ import org.springframework.core.env.Environment;
 
 /** What chooses among the instances of one service; Spring makes one such configuration for each. */
 class BalancerConfiguration {
+    private static final Duration DEFAULT_CALL_TIMEOUT = Duration.ofMinutes(1);
+
     @Bean
     @ConditionalOnMissingBean(ReactorServiceInstanceLoadBalancer.class)
     StoreLoadBalancer storeLoadBalancer(
@@ -16,6 +20,9 @@ class BalancerConfiguration {
         return new StoreLoadBalancer(
                 services,
                 environment.getRequiredProperty(LoadBalancerClientFactory.PROPERTY_NAME),
-                properties.timeout());
+                properties.timeout(),
+                Binder.get(environment)
+                        .bind("store.discovery.call-timeout", Duration.class)
+                        .orElse(DEFAULT_CALL_TIMEOUT));
     }
 }

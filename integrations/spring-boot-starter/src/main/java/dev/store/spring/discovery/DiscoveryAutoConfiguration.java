@@ -26,7 +26,7 @@ import org.springframework.core.env.Environment;
         })
 @ConditionalOnBean(StoreClient.class)
 @ConditionalOnProperty(
-        name = {"store.enabled", "store.discovery.enabled"},
+        name = {"store.enabled", "store.discovery.enabled", "spring.cloud.discovery.enabled"},
         matchIfMissing = true)
 @EnableConfigurationProperties(DiscoveryProperties.class)
 class DiscoveryAutoConfiguration {

@@ -2,6 +2,7 @@ package dev.store.spring.discovery;
 
 import dev.store.api.discovery.ServiceBalancer;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.CompletionContext;
 import org.springframework.cloud.client.loadbalancer.DefaultRequestContext;
@@ -12,7 +13,10 @@ import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.cloud.client.loadbalancer.Response;
 import org.springframework.cloud.client.loadbalancer.ResponseData;
 import org.springframework.cloud.loadbalancer.core.ReactorServiceInstanceLoadBalancer;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * Chooses instances as the policy of the service in Store says: by weight, load or latency, the caller's zone first, without those
@@ -25,43 +29,73 @@ final class StoreLoadBalancer
     private final FollowedServices services;
     private final String service;
     private final Duration patience;
+    private final Duration callTimeout;
 
-    StoreLoadBalancer(FollowedServices services, String service, Duration patience) {
+    /** @param callTimeout after this time, a call whose outcome has not been reported counts as failed */
+    StoreLoadBalancer(FollowedServices services, String service, Duration patience, Duration callTimeout) {
         this.services = services;
         this.service = service;
         this.patience = patience;
+        this.callTimeout = callTimeout;
     }
 
-    /** An instance that was chosen for a call whose end will be told. */
+    /** An instance that was chosen for a call. The call counts against the policy's limits until {@link #end}. */
     private static final class Chosen extends FoundInstance {
         private final ServiceBalancer.Pick pick;
+        private final Disposable.Swap timer = Disposables.swap();
 
         Chosen(ServiceBalancer.Pick pick) {
             super(pick.instance());
             this.pick = pick;
         }
+
+        /** Only the first outcome counts. */
+        void end(boolean success) {
+            timer.dispose();
+            if (success) {
+                pick.succeeded();
+            } else {
+                pick.failed();
+            }
+        }
     }
 
+    /**
+     * Spring Cloud reports the success or failure of a call, but not its cancellation, for example by {@code Mono.timeout}. The
+     * filters for {@code WebClient} make the call in a {@code flatMap} of this Mono, which passes a cancellation on even after this Mono
+     * has completed. For other callers, a timer ends the call.
+     */
     @Override
     @SuppressWarnings("rawtypes")
     public Mono<Response<ServiceInstance>> choose(Request request) {
         ServiceBalancer balancer = services.balancer(service);
-        return Mono.fromFuture(balancer::ready)
-                .timeout(patience)
-                .<Response<ServiceInstance>>map(known -> new DefaultResponse(choose(balancer, request)))
-                // Nobody may be called, or no member has said who: callers of Spring's balancers are told alike.
-                .onErrorReturn(new EmptyResponse());
+        return Mono.defer(() -> {
+            Disposable.Swap onCancel = Disposables.swap();
+            return Mono.fromFuture(balancer::ready)
+                    .timeout(patience)
+                    .<Response<ServiceInstance>>map(known -> {
+                        Chosen chosen = choose(balancer, request);
+                        onCancel.replace(() -> chosen.end(false));
+                        return new DefaultResponse(chosen);
+                    })
+                    // Spring's callers expect an empty response both without instances and without a cluster.
+                    .onErrorReturn(new EmptyResponse())
+                    .doOnCancel(onCancel::dispose);
+        });
     }
 
-    private static ServiceInstance choose(ServiceBalancer balancer, Request<?> request) {
+    private Chosen choose(ServiceBalancer balancer, Request<?> request) {
         DefaultRequestContext context = request.getContext() instanceof DefaultRequestContext given ? given : null;
         String hint = context == null || context.getHint() == null ? NO_HINT : context.getHint();
-        ServiceBalancer.Pick pick = balancer.pick(hint.equals(NO_HINT) ? "" : hint);
+        Chosen chosen = new Chosen(balancer.pick(hint.equals(NO_HINT) ? "" : hint));
         if (context == null || context.getClientRequest() == null) {
-            // Whoever only asks for an instance does not tell what becomes of the call.
-            pick.succeeded();
+            // A caller that only asks for an instance reports no outcome.
+            chosen.end(true);
+        } else {
+            chosen.timer.replace(Schedulers.parallel()
+                    .schedule(() -> chosen.end(false), callTimeout.toMillis(), TimeUnit.MILLISECONDS));
         }
-        return new Chosen(pick);
+        return chosen;
     }
 
     @Override
@@ -82,11 +116,7 @@ final class StoreLoadBalancer
                     && !(call.getClientResponse() instanceof ResponseData data
                             && data.getHttpStatus() != null
                             && data.getHttpStatus().is5xxServerError());
-            if (answered) {
-                chosen.pick.succeeded();
-            } else {
-                chosen.pick.failed();
-            }
+            chosen.end(answered);
         }
     }
 }

@@ -1,0 +1,217 @@
+package dev.store.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.store.api.configuration.ConfigFormat;
+import dev.store.api.configuration.Draft;
+import dev.store.api.configuration.GrayRule;
+import dev.store.api.error.StoreException;
+import dev.store.testing.TestNamespace;
+import dev.store.testing.junit.StoreTest;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.Banner;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.config.ConfigDataResourceNotFoundException;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.context.scope.refresh.RefreshScopeRefreshedEvent;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Configuration;
+
+/** The properties that an application gets from {@code store:} imports. */
+@Timeout(120)
+@StoreTest
+class ConfigImportTest {
+    private final List<ConfigurableApplicationContext> started = new ArrayList<>();
+    private final Semaphore refreshes = new Semaphore(0);
+    private TestNamespace namespace;
+
+    @TempDir
+    Path directory;
+
+    @Configuration(proxyBeanMethods = false)
+    @ImportAutoConfiguration({RefreshAutoConfiguration.class, StoreAutoConfiguration.class})
+    static class Application {}
+
+    @BeforeEach
+    void writeLocalConfiguration(TestNamespace namespace) throws IOException {
+        this.namespace = namespace;
+        Files.writeString(directory.resolve("application.properties"), "spring.config.import=store:");
+    }
+
+    @AfterEach
+    void stopApplications() {
+        started.forEach(ConfigurableApplicationContext::close);
+    }
+
+    @Test
+    void aCanaryGetsItsVersionWithResolvedPlaceholders() {
+        publish("shared/db.yml", "password: s3cret");
+        publish("spring/shop.yml", "pw: old-${shared/db.yml:password}");
+        namespace
+                .client()
+                .config()
+                .startGray(draft("spring/shop.yml", "pw: ${shared/db.yml:password}"), GrayRule.instances("canary"))
+                .join();
+
+        assertThat(property(start("--store.config.instance=canary"), "pw")).isEqualTo("s3cret");
+        assertThat(property(start("--store.config.instance=other"), "pw")).isEqualTo("old-s3cret");
+    }
+
+    @Test
+    void aChangeOfAReferencedEntryRefreshesTheApplication() throws InterruptedException {
+        publish("shared/secret.yml", "value: one");
+        publish("shared/db.yml", "password: ${shared/secret.yml:value}");
+        publish("spring/shop.yml", "pw: ${shared/db.yml:password}");
+        ConfigurableApplicationContext context = start();
+
+        publish("shared/secret.yml", "value: two");
+        awaitProperty(context, "pw", "two");
+
+        // The application keeps its value while the new placeholder has none.
+        publish("spring/shop.yml", "pw: ${shared/later.yml:password}");
+        publish("shared/later.yml", "password: three");
+        awaitProperty(context, "pw", "three");
+
+        namespace.client().config().delete("spring/shop.yml").join();
+        awaitProperty(context, "pw", null);
+    }
+
+    @Test
+    void aMissingValueEntryOrGroupStopsTheStart() {
+        publish("spring/shop.yml", "pw: ${shared/none.yml:password}");
+        publish("spring/importer.yml", "spring.config.import: none.yml");
+
+        assertThatThrownBy(this::start)
+                .isInstanceOf(StoreException.class)
+                .hasMessageContainingAll("spring/shop.yml", "shared/none.yml:password");
+        assertThatThrownBy(() -> start("--store.config.name=importer"))
+                .isInstanceOf(ConfigDataResourceNotFoundException.class)
+                .hasMessageContaining("spring/none.yml");
+        assertThatThrownBy(() -> start("--store.config.group=sprnig"))
+                .isInstanceOf(ConfigDataResourceNotFoundException.class)
+                .hasMessageContaining("store:sprnig/");
+    }
+
+    @Test
+    void theCacheReplacesTheClusterOnlyAfterARunHasFilledIt() throws IOException {
+        publish("shared/db.yml", "password: s3cret");
+        publish("spring/shop.yml", "pw: ${shared/db.yml:password}");
+        String cache = "--store.config.cache=" + directory.resolve("cache");
+        try (ServerSocket unresponsive = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            String down = "--store.endpoints=127.0.0.1:" + unresponsive.getLocalPort();
+            assertThatThrownBy(() -> start(cache, down, "--store.config.patience=200ms"))
+                    .hasMessageContaining("no response from");
+
+            start(cache).close();
+
+            assertThat(property(start(cache, down, "--store.config.patience=2s"), "pw"))
+                    .isEqualTo("s3cret");
+        }
+    }
+
+    @Test
+    void theCacheOfAnEarlierReleaseStillWorks() throws IOException {
+        publish("spring/shop.yml", "a: cached");
+        Path cache = directory.resolve("cache");
+        start("--store.config.cache=" + cache).close();
+        try (Stream<Path> walk = Files.walk(cache)) {
+            for (Path file : walk.sorted(Comparator.reverseOrder()).toList()) {
+                // Earlier releases wrote no marker, and no directory without entries.
+                if (!file.toString().endsWith(".config")) {
+                    boolean unused = file.toFile().delete();
+                }
+            }
+        }
+
+        try (ServerSocket unresponsive = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            ConfigurableApplicationContext context = start(
+                    "--store.config.cache=" + cache,
+                    "--store.endpoints=127.0.0.1:" + unresponsive.getLocalPort(),
+                    "--store.config.patience=2s");
+            assertThat(property(context, "a")).isEqualTo("cached");
+        }
+    }
+
+    @Test
+    void entriesAreReadAsTheConfigEndpointServesThem() throws IOException {
+        Files.writeString(directory.resolve("application-prod.properties"), "level=local");
+        publish("spring/application.properties", "\uFEFFgreeting=Grüße \\世界\nliteral=$${x:1}");
+        publish("spring/shop.toml", "[pool]\nsize = 5");
+        publish("spring/shop.yml", "spring.config.import: extra.yml");
+        publish("spring/extra.yml", "mode: 0644");
+        publish("spring/extra-prod.yml", "tier: gold");
+        publish("spring/shop-prod.yml", "level: remote");
+
+        ConfigurableApplicationContext context = start("--spring.profiles.active=prod");
+
+        assertThat(Stream.of("greeting", "literal", "pool.size", "mode", "tier", "level")
+                        .map(name -> property(context, name)))
+                .containsExactly("Grüße 世界", "1", "5", "420", "gold", "remote");
+    }
+
+    private ConfigurableApplicationContext start(String... arguments) {
+        ApplicationListener<RefreshScopeRefreshedEvent> listener = new ApplicationListener<>() {
+            @Override
+            public void onApplicationEvent(RefreshScopeRefreshedEvent event) {
+                refreshes.release();
+            }
+        };
+        List<String> all = new ArrayList<>(List.of(arguments));
+        all.add("--spring.config.location=" + directory + "/");
+        ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
+                .web(WebApplicationType.NONE)
+                .bannerMode(Banner.Mode.OFF)
+                .listeners(listener)
+                .properties(
+                        "spring.application.name=shop",
+                        "store.endpoints=" + namespace.endpoints(),
+                        "store.namespace=" + namespace.name(),
+                        "store.config.patience=60s",
+                        "store.timeout=30s")
+                .run(all.toArray(String[]::new));
+        started.add(context);
+        return context;
+    }
+
+    private static @Nullable String property(ConfigurableApplicationContext context, String name) {
+        return context.getEnvironment().getProperty(name);
+    }
+
+    private void awaitProperty(ConfigurableApplicationContext context, String name, @Nullable String expected)
+            throws InterruptedException {
+        while (!Objects.equals(property(context, name), expected)) {
+            assertThat(property(context, name)).isNotEqualTo("password");
+            refreshes.acquire();
+        }
+    }
+
+    private void publish(String entry, String content) {
+        namespace.client().config().publish(draft(entry, content)).join();
+    }
+
+    private static Draft draft(String entry, String content) {
+        String extension = entry.substring(entry.lastIndexOf('.') + 1).replace("yml", "yaml");
+        return Draft.of(entry, content).as(ConfigFormat.valueOf(extension.toUpperCase(Locale.ROOT)));
+    }
+}
