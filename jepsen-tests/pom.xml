@@ -141,6 +141,20 @@
     <profile>
       <id>full</id>
       <dependencies>
+        <!-- ConfigServerIT runs an application with the starter's classes. -->
+        <dependency>
+          <groupId>dev.store</groupId>
+          <artifactId>store-spring-boot-starter</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>provided</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
         <dependency>
           <groupId>dev.store</groupId>
           <artifactId>store-dist</artifactId>
