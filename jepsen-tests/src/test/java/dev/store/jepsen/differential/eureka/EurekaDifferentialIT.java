@@ -208,6 +208,8 @@ class EurekaDifferentialIT {
     @Test
     void statusDifferencesAreListed() {
         same(register("FIRST", "'instanceId':'shared'"), put("apps/FIRST/shared/status?value=OUT_OF_SERVICE"));
+        same(get("apps/FIRST").acceptingXml());
+        differs("eureka-xml-status", get("apps/FIRST/shared").acceptingXml());
         same(register("SECOND", "'instanceId':'shared'"));
         differs("eureka-shared-override", get("apps/SECOND/shared"));
 

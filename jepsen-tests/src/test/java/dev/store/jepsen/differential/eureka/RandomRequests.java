@@ -38,7 +38,12 @@ final class RandomRequests {
                     case 11 -> EurekaRequest.get(pick(List.of(path, "instances/" + EurekaRequest.encode(id))));
                     default -> EurekaRequest.get(pick(List.of("vips/", "svips/")) + EurekaRequest.encode(pick(VIPS)));
                 };
-        request = random.nextInt(3) == 0 ? request.acceptingXml() : request;
+        // In the XML of a single instance, Eureka shows some statuses as DOWN.
+        if (request.path().contains("vips/") && random.nextBoolean()) {
+            request = request.acceptingXml();
+        } else if (random.nextInt(20) == 0) {
+            request = EurekaRequest.get(pick(List.of("apps", "apps/" + application))).acceptingXml();
+        }
         return random.nextInt(8) == 0 ? request.replicated() : request;
     }
 
