@@ -42,7 +42,8 @@ final class RandomRequests {
         if (request.path().contains("vips/") && random.nextBoolean()) {
             request = request.acceptingXml();
         } else if (random.nextInt(20) == 0) {
-            request = EurekaRequest.get(pick(List.of("apps", "apps/" + application))).acceptingXml();
+            request = EurekaRequest.get(pick(List.of("apps", "apps/" + application)))
+                    .acceptingXml();
         }
         return random.nextInt(8) == 0 ? request.replicated() : request;
     }
