@@ -30,16 +30,24 @@ class DnsThreadTest {
     void aQueryThatNeedsTheIndexIsAnswered(@TempDir Path directory) throws IOException {
         int port = TestCluster.freePort();
         Map<String, String> settings = Map.of(
-                "node.data", directory.toString(),
-                "client.listen", "127.0.0.1:0",
-                "raft.listen", "127.0.0.1:0",
-                "dns.listen", "127.0.0.1:" + port);
+                "node.data",
+                directory.toString(),
+                "client.listen",
+                "127.0.0.1:0",
+                "raft.listen",
+                "127.0.0.1:0",
+                "dns.listen",
+                "127.0.0.1:" + port);
         CompletableFuture<Void> compaction = new CompletableFuture<>();
         Face busy = (core, ports) -> core.threads().background().execute(compaction::join);
         try (StoreServer node = StoreServer.start(
-                SettingsLoader.load(new SettingsSources(null, Map.of(), settings)).settings(), (reason, cause) -> {}, busy)) {
+                SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
+                        .settings(),
+                (reason, cause) -> {},
+                busy)) {
             try {
-                TestCluster.await("the node to be ready", () -> node.replica().info().ready());
+                TestCluster.await(
+                        "the node to be ready", () -> node.replica().info().ready());
                 TestCluster.await("the services to be loaded", () -> code(port, "store.") == Rcode.NOERROR);
 
                 assertThat(code(port, "unknown.service.store.")).isEqualTo(Rcode.NXDOMAIN);

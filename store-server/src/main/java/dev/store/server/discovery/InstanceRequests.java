@@ -9,6 +9,7 @@ import dev.store.api.v1.OutlierPolicy;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.server.records.Instances;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -97,11 +98,9 @@ final class InstanceRequests {
         tags(instance);
         metadata(instance);
         if (instance.getTtlMs() != 0) {
-            between(
-                    "instance.ttl_ms",
-                    instance.getTtlMs(),
-                    Limits.LEASE_TTL_MIN.toMillis(),
-                    Limits.INSTANCE_TTL_MAX.toMillis());
+            // The servers that the protocol adapters stand in for accept longer leases.
+            Duration longest = instance.getAdapterFieldsCount() > 0 ? Limits.LEASE_TTL_MAX : Limits.INSTANCE_TTL_MAX;
+            between("instance.ttl_ms", instance.getTtlMs(), Limits.LEASE_TTL_MIN.toMillis(), longest.toMillis());
         }
         if (instance.getDeregisterAfterMs() != 0) {
             between(

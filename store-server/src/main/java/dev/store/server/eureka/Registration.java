@@ -134,9 +134,9 @@ final class Registration {
 
     private static void addLease(Instance.Builder instance, JsonNode lease) {
         long seconds = Text.number(lease, "durationInSecs", 0);
-        if (seconds > Limits.INSTANCE_TTL_MAX.toSeconds()) {
+        if (seconds > Limits.LEASE_TTL_MAX.toSeconds()) {
             throw EurekaException.badRequest("leaseInfo.durationInSecs: " + seconds + " (expected: at most "
-                    + Limits.INSTANCE_TTL_MAX.toSeconds() + ")");
+                    + Limits.LEASE_TTL_MAX.toSeconds() + ")");
         }
         instance.setTtlMs(
                 Duration.ofSeconds(seconds > 0 ? seconds : LEASE_SECONDS).toMillis());

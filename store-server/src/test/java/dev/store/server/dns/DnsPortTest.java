@@ -62,8 +62,7 @@ class DnsPortTest {
     }
 
     /** The service {@code web} exists and is not readable. */
-    private static void assertOnlyReadableServicesShow(TestRights rights, int port)
-            throws IOException {
+    private static void assertOnlyReadableServicesShow(TestRights rights, int port) throws IOException {
         Grant own = Grant.newBuilder()
                 .setKind(AccessKind.ACCESS_KIND_SERVICES)
                 .addActions(AccessAction.ACCESS_ACTION_READ)

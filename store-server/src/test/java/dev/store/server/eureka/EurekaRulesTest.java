@@ -151,6 +151,14 @@ class EurekaRulesTest extends OneNode {
     }
 
     @Test
+    void aLeaseMayLastLongerThanADay() throws Exception {
+        register("'leaseInfo':{'durationInSecs':172800}");
+
+        assertThat(shown("i").at("/leaseInfo/durationInSecs").asInt()).isEqualTo(172_800);
+        assertThat(status("PUT", "/i")).isEqualTo(200);
+    }
+
+    @Test
     void anUnknownVirtualAddressIsAnEmptyList() {
         assertThat(send("GET", "vips/" + app, "", "json").join().body()).contains("\"application\":[]");
     }

@@ -136,6 +136,7 @@ class EurekaDifferentialIT {
         for (String fields : List.of(
                 "'port':{'$':80,'@enabled':'false'},'securePort':{'$':'443','@enabled':true},'countryId':'7','sid':'s'",
                 "'port':{'$':'80','@enabled':'TRUE'},'securePort':{'@enabled':1},'status':'up','homePageUrl':''",
+                "'leaseInfo':{'durationInSecs':172800,'renewalIntervalInSecs':3600}",
                 "'appGroupName':'g','asgName':'asg','statusPageUrl':'s','healthCheckUrl':'h','secureHealthCheckUrl':'sh'",
                 "'leaseInfo':{'durationInSecs':-5,'renewalIntervalInSecs':0},'isCoordinatingDiscoveryServer':true",
                 "'metadata':{'n':null,'v':1.50,'b':true,'a_b c':' v\\r\\n','$':'d','@x':'y','1é':'','eureka.status':'x'}",
@@ -262,7 +263,7 @@ class EurekaDifferentialIT {
                 "instanceId", register("LIMITS", "'instanceId':'" + "x".repeat(513) + "'"),
                 "port", register("LIMITS", "'port':{'$':70000}"),
                 "countryId", register("LIMITS", "'countryId':'x'"),
-                "leaseInfo.durationInSecs", register("LIMITS", "'leaseInfo':{'durationInSecs':100000}"));
+                "leaseInfo.durationInSecs", register("LIMITS", "'leaseInfo':{'durationInSecs':40000000}"));
         beyondLimits.forEach((field, request) ->
                 assertThat(differs("eureka-limits", request).body()).startsWith(field + ":"));
 
