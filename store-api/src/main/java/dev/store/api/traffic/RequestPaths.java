@@ -38,7 +38,10 @@ public final class RequestPaths {
                 kept.add("");
             }
         }
-        return ("/" + String.join("/", kept)).replaceAll("/{2,}", "/");
+        String resolved = "/" + String.join("/", kept);
+        String merged = resolved.replaceAll("/{2,}", "/");
+        // Of a path that has only slashes, Envoy keeps the first and the last.
+        return merged.length() == 1 && resolved.length() > 1 ? "//" : merged;
     }
 
     /**

@@ -26,6 +26,7 @@ class RequestNormalizationTest {
                         "/x/../admin/x", "/admin/x",
                         "/%61dmin/%2e/x", "/admin/x",
                         "/../a/..", "/",
+"///.", "//",
                         "/a%2fb/%", "/a%2fb/%",
                         "/.well-known/", "/.well-known/",
                         "/café", "/caf%C3%A9")
