@@ -31,9 +31,12 @@ final class PolicyReader {
     private static final Map<String, String> OTHER_NAMES = Map.of("leastresponsetime", "peakewma", "strict", "mutual");
 
     private final Problems problems;
+private final boolean asWritten;
     private final Set<String> zeros = new LinkedHashSet<>();
 
-    PolicyReader(Problems problems) {
+    /** @param asWritten whether a text field keeps an unquoted number or boolean as it was written */
+    PolicyReader(Problems problems, boolean asWritten) {
+this.asWritten = asWritten;
         this.problems = problems;
     }
 
@@ -210,7 +213,7 @@ final class PolicyReader {
             problems.add(path, shown(value) + " (expected: a text)");
             return null;
         }
-        String text = value.asText();
+        String text = (asWritten ? value : WrittenScalar.typed(value)).asText();
         if (text.length() > LONGEST || text.chars().anyMatch(c -> Character.isISOControl(c) || isHalf((char) c))) {
             problems.add(
                     path, shown(value) + " (expected: at most " + LONGEST + " characters, none of them unprintable)");

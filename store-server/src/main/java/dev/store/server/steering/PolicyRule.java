@@ -1,5 +1,6 @@
 package dev.store.server.steering;
 
+import dev.store.api.error.StoreException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.ConfigType;
@@ -42,7 +43,13 @@ public final class PolicyRule {
      * @throws dev.store.api.error.StoreException if the text is not a policy
      */
     public TrafficPolicy read(String service, ConfigType type, ByteString content) {
-        return read(service, trees.tree(GROUP, service, type, content), note -> {});
+        JsonNode tree = trees.tree(GROUP, service, type, content);
+try {
+return read(service, tree, true, note -> {});
+} catch (StoreException e) {
+// Older versions read 01 as "1", so a stored policy may be valid only in that reading.
+return read(service, tree, false, note -> {});
+}
     }
 
     /**
@@ -52,16 +59,16 @@ public final class PolicyRule {
      * @throws dev.store.api.error.StoreException if the text must not be published
      */
     public TrafficPolicy readDraft(String service, ConfigType type, ByteString content, Consumer<String> notes) {
-        TrafficPolicy policy = read(service, trees.tree(GROUP, service, type, content), notes);
+        TrafficPolicy policy = read(service, trees.tree(GROUP, service, type, content), true, notes);
         Problems problems = new Problems();
         PublicationCheck.run(policy, problems);
         problems.refuse(service);
         return policy;
     }
 
-    private static TrafficPolicy read(String service, @Nullable JsonNode tree, Consumer<String> notes) {
+    private static TrafficPolicy read(String service, @Nullable JsonNode tree, boolean asWritten, Consumer<String> notes) {
         Problems problems = new Problems();
-        PolicyReader reader = new PolicyReader(problems);
+        PolicyReader reader = new PolicyReader(problems, asWritten);
         TrafficPolicy policy = TrafficPolicy.getDefaultInstance();
         if (tree == null) {
             problems.add("", "text, or several documents (expected: one document of YAML or JSON)");

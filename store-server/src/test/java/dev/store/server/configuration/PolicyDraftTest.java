@@ -63,6 +63,14 @@ class PolicyDraftTest {
     }
 
     @Test
+    void aStoredPolicyThatReliesOnTheOldReadingOfNumbersIsStillRead() {
+        String yaml = "{subsets: [{name: 01, version: 1}], routes: [{target: {subset: 1}}]}";
+
+        assertThatThrownBy(() -> draft(yaml)).hasMessageContaining("routes[0].targets[0].subset");
+        assertThat(rule.read("shop", ConfigType.CONFIG_TYPE_YAML, ByteString.copyFromUtf8(yaml)).getSubsets(0).getName()).isEqualTo("1");
+    }
+
+    @Test
     void zeroPercentTurnsOffAndOtherZerosAreNoted() {
         TrafficPolicy policy = draft("""
                 ejection: {maxPercent: 0}
