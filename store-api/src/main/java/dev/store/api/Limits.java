@@ -263,6 +263,12 @@ public final class Limits {
     /** Most bytes of a traffic policy's routes once they are repeated for each of its matches and hosts, as proxies need them. */
     public static final int TRAFFIC_PROXY_BYTES = 4 * 1024 * 1024;
 
+    /** Most instructions of a traffic policy's compiled regular expressions, estimated over all copies that a proxy needs. */
+    public static final int TRAFFIC_REGEX_INSTRUCTIONS = 10_000_000;
+
+    /** Most distinct targets and mirrors of a traffic policy. Each is a cluster in every proxy. */
+    public static final int TRAFFIC_DESTINATIONS = 1_024;
+
     /** Most policies of other services whose routes one call passes through. */
     public static final int TRAFFIC_MERGED_DEPTH = 4;
 

@@ -22,14 +22,22 @@ class RequestNormalizationTest {
     @Test
     void pathsAreNormalizedAsByAProxy() {
         Map.of(
-                        "//admin/x", "/admin/x",
-                        "/x/../admin/x", "/admin/x",
-                        "/%61dmin/%2e/x", "/admin/x",
-                        "/../a/..", "/",
-"///.", "//",
-                        "/a%2fb/%", "/a%2fb/%",
-                        "/.well-known/", "/.well-known/",
-                        "/café", "/caf%C3%A9")
+                        "//admin/x",
+                        "/admin/x",
+                        "/x/../admin/x",
+                        "/admin/x",
+                        "/%61dmin/%2e/x",
+                        "/admin/x",
+                        "/../a/..",
+                        "/",
+                        "///.",
+                        "//",
+                        "/a%2fb/%",
+                        "/a%2fb/%",
+                        "/.well-known/",
+                        "/.well-known/",
+                        "/café",
+                        "/caf%C3%A9")
                 .forEach((sent, normal) ->
                         assertThat(RequestPaths.normalize(sent)).isEqualTo(normal));
     }

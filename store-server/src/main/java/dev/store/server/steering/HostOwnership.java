@@ -5,7 +5,6 @@ import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficVersion;
 import dev.store.server.records.KnownServices;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,7 +15,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the hosts that a publication claims. The owners of a host are the services whose policies list it, canary releases
@@ -52,13 +50,15 @@ final class HostOwnership {
         Map<String, Set<HostClaim>> stored = storedClaims();
         List<HostClaim> all = new ArrayList<>(claimed.keySet());
         stored.forEach((service, claims) -> all.addAll(replaced.contains(service) ? List.of() : claims));
-        Map<String, String> serviceNames = new HashMap<>();
-        Stream.concat(services.names(namespace).stream(), policies.policies(namespace).keySet().stream())
-                .forEach(service -> serviceNames.put(service.toLowerCase(Locale.ROOT), service));
+        Map<String, List<String>> serviceNames = Stream.concat(
+                        services.names(namespace).stream(), stored.keySet().stream())
+                .collect(Collectors.groupingBy(service -> service.toLowerCase(Locale.ROOT)));
         claimed.forEach((claim, position) -> {
             Set<HostClaim> own = stored.getOrDefault(claim.service(), Set.of());
             if (!own.contains(claim)) {
-                checkName(claim, position, own, serviceNames.get(claim.host()));
+                serviceNames
+                        .getOrDefault(claim.host(), List.of())
+                        .forEach(named -> checkName(claim, position, own, named));
                 checkOwners(claim, position, own, all);
             }
         });
@@ -76,9 +76,9 @@ final class HostOwnership {
         return claims;
     }
 
-    private static void checkName(HostClaim claim, String position, Set<HostClaim> own, @Nullable String named) {
-        if (named != null
-                && !claim.host().equalsIgnoreCase(claim.service())
+    private static void checkName(HostClaim claim, String position, Set<HostClaim> own, String named) {
+        if (!named.equals(claim.service())
+                && !claim.host().equals(claim.service())
                 && own.stream().noneMatch(before -> before.host().equals(claim.host()))) {
             refuse(
                     claim,

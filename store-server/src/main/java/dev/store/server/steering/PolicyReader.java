@@ -31,12 +31,12 @@ final class PolicyReader {
     private static final Map<String, String> OTHER_NAMES = Map.of("leastresponsetime", "peakewma", "strict", "mutual");
 
     private final Problems problems;
-private final boolean asWritten;
+    private final boolean asWritten;
     private final Set<String> zeros = new LinkedHashSet<>();
 
     /** @param asWritten whether a text field keeps an unquoted number or boolean as it was written */
     PolicyReader(Problems problems, boolean asWritten) {
-this.asWritten = asWritten;
+        this.asWritten = asWritten;
         this.problems = problems;
     }
 

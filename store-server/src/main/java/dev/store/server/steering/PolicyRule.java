@@ -1,8 +1,8 @@
 package dev.store.server.steering;
 
-import dev.store.api.error.StoreException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRetry;
@@ -44,12 +44,12 @@ public final class PolicyRule {
      */
     public TrafficPolicy read(String service, ConfigType type, ByteString content) {
         JsonNode tree = trees.tree(GROUP, service, type, content);
-try {
-return read(service, tree, true, note -> {});
-} catch (StoreException e) {
-// Older versions read 01 as "1", so a stored policy may be valid only in that reading.
-return read(service, tree, false, note -> {});
-}
+        try {
+            return read(service, tree, true, note -> {});
+        } catch (StoreException e) {
+            // Older versions read 01 as "1", so a stored policy may be valid only in that reading.
+            return read(service, tree, false, note -> {});
+        }
     }
 
     /**
@@ -66,7 +66,8 @@ return read(service, tree, false, note -> {});
         return policy;
     }
 
-    private static TrafficPolicy read(String service, @Nullable JsonNode tree, boolean asWritten, Consumer<String> notes) {
+    private static TrafficPolicy read(
+            String service, @Nullable JsonNode tree, boolean asWritten, Consumer<String> notes) {
         Problems problems = new Problems();
         PolicyReader reader = new PolicyReader(problems, asWritten);
         TrafficPolicy policy = TrafficPolicy.getDefaultInstance();

@@ -75,6 +75,11 @@ public final class ProxyRegex {
         return in(match).allMatch(regex -> problem(regex) == null);
     }
 
+    /** An upper estimate of the instructions that the expressions of a match compile to. */
+    static long instructions(TrafficMatch match) {
+        return in(match).mapToLong(regex -> new ProxyRegex(regex).group.size).sum();
+    }
+
     /** Whether the expression has a {@code |} outside all groups. */
     static boolean hasAlternatives(String regex) {
         ProxyRegex scanned = new ProxyRegex(regex);

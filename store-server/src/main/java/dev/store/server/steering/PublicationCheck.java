@@ -4,9 +4,13 @@ import dev.store.api.Limits;
 import dev.store.api.text.PrintableText;
 import dev.store.api.v1.TrafficMatch;
 import dev.store.api.v1.TrafficPolicy;
+import dev.store.api.v1.TrafficRoute;
 import dev.store.api.v1.TrafficValueMatch;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
@@ -36,6 +40,7 @@ final class PublicationCheck {
             }
         });
         size(policy, problems);
+        destinations(policy, problems);
     }
 
     static boolean isQueryName(TrafficValueMatch parameter) {
@@ -62,20 +67,47 @@ final class PublicationCheck {
     /** A proxy needs a copy of the matching routes for each host and path that the policy claims. */
     private static void size(TrafficPolicy policy, Problems problems) {
         List<FlatRoute> routes = FlatRoute.of(policy);
+        List<List<FlatRoute>> copies = new ArrayList<>(List.of(routes));
         long bytes = routes.stream().mapToLong(ResolvedPolicy::bytes).sum();
         Iterator<HostClaim> claims =
                 HostClaim.of(policy.getService(), policy).keySet().iterator();
         while (claims.hasNext() && bytes <= Limits.TRAFFIC_PROXY_BYTES) {
             HostClaim claim = claims.next();
-            for (FlatRoute route : HostTable.routes(routes, claim.host(), claim.path())) {
-                bytes += ResolvedPolicy.bytes(route);
-            }
+            List<FlatRoute> copy = HostTable.routes(routes, claim.host(), claim.path());
+            copies.add(copy);
+            bytes += copy.stream().mapToLong(ResolvedPolicy::bytes).sum();
         }
+        long instructions = copies.stream()
+                .flatMap(List::stream)
+                .mapToLong(route -> ProxyRegex.instructions(route.match()))
+                .sum();
         if (bytes > Limits.TRAFFIC_PROXY_BYTES) {
             problems.add(
                     "routes",
                     "take more than " + Limits.TRAFFIC_PROXY_BYTES
                             + " bytes when they are repeated for each host and match (expected: fewer hosts or routes)");
+        } else if (instructions > Limits.TRAFFIC_REGEX_INSTRUCTIONS) {
+            problems.add(
+                    "routes",
+                    "their regular expressions compile to about " + instructions + " instructions (expected: at most "
+                            + Limits.TRAFFIC_REGEX_INSTRUCTIONS + ")");
+        }
+    }
+
+    private static void destinations(TrafficPolicy policy, Problems problems) {
+        Set<List<String>> destinations = new HashSet<>();
+        for (TrafficRoute route : policy.getRoutesList()) {
+            route.getTargetsList()
+                    .forEach(target -> destinations.add(List.of(target.getService(), target.getSubset())));
+            if (route.hasMirror()) {
+                destinations.add(List.of(
+                        route.getMirror().getService(), route.getMirror().getSubset()));
+            }
+        }
+        if (destinations.size() > Limits.TRAFFIC_DESTINATIONS) {
+            problems.add(
+                    "routes",
+                    destinations.size() + " distinct targets (expected: at most " + Limits.TRAFFIC_DESTINATIONS + ")");
         }
     }
 }

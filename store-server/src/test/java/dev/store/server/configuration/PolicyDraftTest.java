@@ -13,6 +13,7 @@ import dev.store.server.steering.ProxyRegex;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -67,7 +68,10 @@ class PolicyDraftTest {
         String yaml = "{subsets: [{name: 01, version: 1}], routes: [{target: {subset: 1}}]}";
 
         assertThatThrownBy(() -> draft(yaml)).hasMessageContaining("routes[0].targets[0].subset");
-        assertThat(rule.read("shop", ConfigType.CONFIG_TYPE_YAML, ByteString.copyFromUtf8(yaml)).getSubsets(0).getName()).isEqualTo("1");
+        assertThat(rule.read("shop", ConfigType.CONFIG_TYPE_YAML, ByteString.copyFromUtf8(yaml))
+                        .getSubsets(0)
+                        .getName())
+                .isEqualTo("1");
     }
 
     @Test
@@ -84,8 +88,25 @@ class PolicyDraftTest {
     }
 
     @Test
+    void aPolicyThatWouldExhaustTheClustersOrTheMemoryOfAProxyIsRefused() {
+        String regexes = items(30, i -> "{match: {pathRegex: '/" + i + "\\pL{250}'}}");
+        String targets = items(
+                40,
+                i -> "{match: {path: /" + i + "}, targets: [{weight: 100}, "
+                        + items(30, j -> "{service: s" + i + "-" + j + ", weight: 0}") + "]}");
+
+        assertThatThrownBy(() -> draft("routes: [" + regexes + "]"))
+                .hasMessageContaining("instructions (expected: at most");
+        assertThatThrownBy(() -> draft("routes: [" + targets + "]")).hasMessageContaining("1201 distinct targets");
+    }
+
+    private static String items(int count, IntFunction<String> item) {
+        return IntStream.range(0, count).mapToObj(item).collect(Collectors.joining(", "));
+    }
+
+    @Test
     void aPolicyThatWouldFloodTheSharedRouteTableIsRefused() {
-        String hosts = IntStream.range(0, 1_000).mapToObj(i -> "h" + i).collect(Collectors.joining(", "));
+        String hosts = items(1_000, i -> "h" + i);
         String routes = IntStream.range(0, 200)
                 .mapToObj(i -> "{match: {path: /some/long/path/" + i + "}}")
                 .collect(Collectors.joining(", "));

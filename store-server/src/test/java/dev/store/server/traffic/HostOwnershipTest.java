@@ -102,6 +102,7 @@ class HostOwnershipTest extends OneNode {
                         .build())))
                 .isEqualTo("PERMISSION_DENIED");
         assertThat(publish(ads, "ads", "wallet/")).isEqualTo("SCHEMA_VIOLATED");
+        assertThat(publish(writerOf("Wallet"), "Wallet", "wallet/")).isEqualTo("SCHEMA_VIOLATED");
         assertThat(publish(ads, "ads", "ads.shop.test/", "*/")).isEqualTo("published");
     }
 

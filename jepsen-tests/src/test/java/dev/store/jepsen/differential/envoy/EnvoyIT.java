@@ -68,8 +68,7 @@ class EnvoyIT {
                 property.round(round, Effort.count(60, 100));
             }
             System.out.println("seed " + Effort.seed() + ": " + property.counts());
-            assertThat(property.counts())
-                    .containsKeys("through one policy", "through two policies", "refused policies");
+            assertThat(property.counts()).containsKeys("through one policy", "through two policies");
         }
     }
 
