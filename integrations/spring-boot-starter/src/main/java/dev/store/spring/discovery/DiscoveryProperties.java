@@ -20,7 +20,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param port Port under which others reach it; that of the web server if it is 0.
  * @param secure Whether that port speaks HTTPS.
  * @param version Version of the application.
- * @param weight Share of the load relative to others, 1 to 10000.
+ * @param weight Share of the load relative to others, 1 to 6553500.
  * @param ttl Time without a sign of life after which the instance is critical.
  * @param tags Tags.
  * @param metadata Whatever else others are to know.
