@@ -130,6 +130,7 @@
       <!-- A guest: it makes the calls that clients make, and sees nothing of who answers them. -->
       <allow pkg="dev\.store\.server\.(consul|edge|http|face|testing)" regex="true"/>
       <allow class="dev.store.raft.access.ConsulKeys"/>
+      <allow class="dev.store.server.settings.ConsulSettings"/>
       <allow class="dev\.store\.server\.records\.(Instances|KnownInstance|KnownServices?)" regex="true"/>
       <disallow pkg="dev.store.server"/>
       <disallow pkg="dev.store.raft"/>

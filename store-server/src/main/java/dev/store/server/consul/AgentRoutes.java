@@ -59,7 +59,7 @@ final class AgentRoutes {
                 .requireSomeService(ask)
                 .thenCompose(permissions -> own(ask, permissions))
                 .thenApply(own -> byId(own, "ID", () -> own.stream()
-                        .map(state -> new Shown(state).agentService())
+                        .map(state -> new Shown(state, ask.datacenter()).agentService())
                         .filter(filter)));
     }
 
@@ -105,7 +105,7 @@ final class AgentRoutes {
     /** With {@code ?hash=}, waits until the definition no longer has that hash. */
     private static CompletableFuture<Answer> service(Ask ask, long deadlineNanos) {
         return read(ask).thenCompose(found -> {
-            ObjectNode json = new Shown(found.state).agentService();
+            ObjectNode json = new Shown(found.state, ask.datacenter()).agentService();
             String hash = Hashing.sha256()
                     .hashBytes(Json.write(json, false))
                     .toString()
@@ -165,7 +165,9 @@ final class AgentRoutes {
             checks.addAll(outputs.checks(Backend.namespace(ask), state.getNode()));
         }
         String status = state.getInstance().getDraining() ? "maintenance" : ShownChecks.word(state.getStatus());
-        ObjectNode json = Json.object().put("AggregatedStatus", status).set("Service", new Shown(state).agentService());
+        ObjectNode json = Json.object()
+                .put("AggregatedStatus", status)
+                .set("Service", new Shown(state, ask.datacenter()).agentService());
         json.putArray("Checks").addAll(checks);
         return json;
     }

@@ -46,17 +46,24 @@ record Ask(
 
     /** Fails if the request is meant for another datacenter, admin partition or peer cluster. */
     void requireThisCluster() {
-        String datacenter = params.text("dc");
-        if (!datacenter.isEmpty() && !datacenter.equals(Nodes.DATACENTER)) {
-            throw new ConsulException(
-                    500,
-                    "No path to datacenter: dc is " + Json.shown(datacenter) + "; leave it out or use "
-                            + Nodes.DATACENTER);
-        }
+        requireDatacenter("dc", params.text("dc"));
         requireDefaultPartition(params.text("partition"));
         requireDefaultPartition(context.request().headers().get("x-consul-partition", ""));
         if (!params.text("peer").isEmpty()) {
             throw ConsulException.badRequest("peer: Store has no cluster peering; leave the parameter out");
+        }
+    }
+
+    String datacenter() {
+        return member.settings().datacenterName();
+    }
+
+    void requireDatacenter(String field, String requested) {
+        if (!member.settings().serves(requested)) {
+            throw new ConsulException(
+                    500,
+                    "No path to datacenter: " + field + " is " + Json.shown(requested) + "; leave it out or use "
+                            + datacenter());
         }
     }
 

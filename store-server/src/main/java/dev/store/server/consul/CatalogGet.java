@@ -51,11 +51,15 @@ record CatalogGet(int position, String kind, String node, String id) {
                 node.equals(ask.from()) ? Stream.of(CatalogNode.ofHost(node)) : Stream.empty());
         Stream<ObjectNode> found =
                 switch (kind) {
-                    case NODE -> (id.isEmpty() ? named : withId(named, services, namespace)).map(CatalogNode::json);
+                    case NODE ->
+                        (id.isEmpty() ? named : withId(named, services, namespace))
+                                .map(each -> each.json(ask.datacenter()));
                     case SERVICE ->
                         instances.stream()
                                 .filter(known -> known.registered().getId().equalsIgnoreCase(id))
-                                .map(known -> new Shown(known.state()).service().without("Datacenter"));
+                                .map(known -> new Shown(known.state(), ask.datacenter())
+                                        .service()
+                                        .without("Datacenter"));
                     default ->
                         Stream.concat(
                                         named.limit(1).flatMap(known -> known.checks().stream()),

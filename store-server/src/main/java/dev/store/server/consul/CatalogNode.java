@@ -108,17 +108,17 @@ record CatalogNode(
     }
 
     /** The fields with which both a node and a row of the catalog begin. */
-    ObjectNode head() {
+    ObjectNode head(String datacenter) {
         return Json.object()
                 .put("ID", id())
                 .put("Node", name)
                 .put("Address", address)
-                .put("Datacenter", Nodes.DATACENTER)
+                .put("Datacenter", datacenter)
                 .set("TaggedAddresses", taggedAddresses());
     }
 
-    ObjectNode json() {
-        ObjectNode json = head().set("Meta", meta());
+    ObjectNode json(String datacenter) {
+        ObjectNode json = head(datacenter).set("Meta", meta());
         return json.put("CreateIndex", created).put("ModifyIndex", record == null ? created : record.getModRevision());
     }
 

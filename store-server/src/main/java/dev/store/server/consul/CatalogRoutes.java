@@ -56,7 +56,7 @@ final class CatalogRoutes {
                     Answer answer = list(found, known, () -> onWantedNodes(ask, found)
                             .sorted(near(ask, (InstanceState state) -> Instances.host(state.getInstance()))
                                     .thenComparing(Shown.ORDER))
-                            .map(Shown::new)
+                            .map(state -> new Shown(state, ask.datacenter()))
                             .filter(shown -> shown.hasTags(tags) && (!passing || shown.isPassing()))
                             .filter(shown -> !connect || shown.isConnectNative())
                             .map(form)
@@ -97,7 +97,7 @@ final class CatalogRoutes {
         return all(ask, (found, known) -> Answer.json(found.weight(), () -> {
                     Map<String, TreeSet<String>> tags = new TreeMap<>();
                     onWantedNodes(ask, found)
-                            .filter(state -> !filtered || filter.test(new Shown(state).row()))
+                            .filter(state -> !filtered || filter.test(new Shown(state, ask.datacenter()).row()))
                             .map(InstanceState::getInstance)
                             .forEach(instance -> tags.computeIfAbsent(instance.getService(), name -> new TreeSet<>())
                                     .addAll(Shown.tags(instance)));
@@ -125,7 +125,7 @@ final class CatalogRoutes {
                 (found, known) -> list(found, known, () -> nodes(ask, found).values().stream()
                         .filter(node -> node.fits(ask.params()))
                         .sorted(near(ask, CatalogNode::name))
-                        .map(CatalogNode::json)
+                        .map(node -> node.json(ask.datacenter()))
                         .filter(filter)));
     }
 
@@ -155,10 +155,10 @@ final class CatalogRoutes {
                         return list ? Json.object().putNull("Node").putNull("Services") : NullNode.getInstance();
                     }
                     List<ObjectNode> services = on(node.name(), found)
-                            .map(state -> new Shown(state).service())
+                            .map(state -> new Shown(state, ask.datacenter()).service())
                             .filter(filter)
                             .toList();
-                    ObjectNode json = Json.object().set("Node", node.json());
+                    ObjectNode json = Json.object().set("Node", node.json(ask.datacenter()));
                     if (!list) {
                         ObjectNode byId = json.putObject("Services");
                         services.forEach(service -> byId.set(service.path("ID").asText(), service));

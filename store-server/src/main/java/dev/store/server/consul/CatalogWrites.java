@@ -45,11 +45,7 @@ final class CatalogWrites {
         this.name = Json.text(body, "Node");
         Json.requireKnown(body, fields);
         registrar.ask().requireOwnScope(body);
-        String datacenter = Json.text(body, "Datacenter");
-        if (!datacenter.isEmpty() && !datacenter.equals(Nodes.DATACENTER)) {
-            throw new ConsulException(
-                    500, "No path to datacenter: Datacenter is " + Json.shown(datacenter) + " (expected: dc1)");
-        }
+        registrar.ask().requireDatacenter("Datacenter", Json.text(body, "Datacenter"));
     }
 
     static CompletableFuture<Answer> register(Ask ask) {

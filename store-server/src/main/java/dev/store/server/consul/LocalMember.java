@@ -19,6 +19,7 @@ import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.server.face.Core;
 import dev.store.server.records.RecordCommand;
+import dev.store.server.settings.ConsulSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,10 @@ final class LocalMember {
 
     LocalMember(Core core) {
         this.core = core;
+    }
+
+    ConsulSettings settings() {
+        return core.settings().consul();
     }
 
     /** The keys of a prefix that have a delay key. The scan is skipped for a caller whose deletion will be refused. */

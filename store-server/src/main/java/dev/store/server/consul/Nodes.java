@@ -9,8 +9,6 @@ final class Nodes {
     /** The check that says that an agent is alive. It always passes. */
     static final String CHECK = "serfHealth";
 
-    static final String DATACENTER = "dc1";
-
     private Nodes() {}
 
     /** The id of a node that was not registered with one; the same on every member. */

@@ -27,10 +27,12 @@ final class Shown {
             .thenComparing(state -> state.getInstance().getId(), String.CASE_INSENSITIVE_ORDER);
 
     private final InstanceState state;
+    private final String datacenter;
     private final Instance instance;
     private final Map<String, String> fields;
 
-    Shown(InstanceState state) {
+    Shown(InstanceState state, String datacenter) {
+        this.datacenter = datacenter;
         this.state = state;
         this.instance = state.getInstance();
         this.fields = instance.getAdapterFieldsMap();
@@ -141,7 +143,7 @@ final class Shown {
             json.set("Connect", connect());
         }
         return json.put("EnableTagOverride", fields.containsKey(StoredFields.TAG_OVERRIDE))
-                .put("Datacenter", Nodes.DATACENTER);
+                .put("Datacenter", datacenter);
     }
 
     /** As in {@code health/service} and {@code catalog/node}. */
@@ -155,7 +157,7 @@ final class Shown {
     /** As in {@code catalog/service}. */
     ObjectNode row() {
         CatalogNode node = CatalogNode.of(state);
-        ObjectNode json = node.head().set("NodeMeta", node.meta());
+        ObjectNode json = node.head(datacenter).set("NodeMeta", node.meta());
         json.put("ServiceKind", "").put("ServiceID", instance.getId()).put("ServiceName", instance.getService());
         json.set("ServiceTags", Json.array(tags(instance)));
         json.put("ServiceAddress", address());
@@ -172,7 +174,7 @@ final class Shown {
     /** As in {@code health/service}. */
     ObjectNode health() {
         CatalogNode node = CatalogNode.of(state);
-        ObjectNode json = Json.object().set("Node", node.json());
+        ObjectNode json = Json.object().set("Node", node.json(datacenter));
         json.set("Service", service());
         json.putArray("Checks").addAll(node.checks()).addAll(ShownChecks.of(state));
         return json;

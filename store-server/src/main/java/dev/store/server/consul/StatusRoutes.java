@@ -24,8 +24,8 @@ final class StatusRoutes {
                                 .map(Member::getRaftEndpoint)
                                 .toList()))))
                 .getPublic("agent/self", StatusRoutes::self)
-                .get("agent/members", ask -> members(ask).thenApply(StatusRoutes::list))
-                .getPublic("catalog/datacenters", ask -> Answer.json(Json.array(List.of(Nodes.DATACENTER)))
+                .get("agent/members", ask -> members(ask).thenApply(members -> list(ask, members)))
+                .getPublic("catalog/datacenters", ask -> Answer.json(Json.array(List.of(ask.datacenter())))
                         .now())
                 .get("operator/raft/configuration", StatusRoutes::raftConfiguration)
                 .put("event/fire/", ask -> {
@@ -77,7 +77,7 @@ final class StatusRoutes {
                 .orElse("")));
     }
 
-    private static Answer list(List<Member> members) {
+    private static Answer list(Ask ask, List<Member> members) {
         var list = Json.array();
         for (Member member : members) {
             int colon = member.getRaftEndpoint().lastIndexOf(':');
@@ -87,7 +87,7 @@ final class StatusRoutes {
                     .put("Port", Integer.parseInt(member.getRaftEndpoint().substring(colon + 1)));
             json.putObject("Tags")
                     .put("role", "consul")
-                    .put("dc", Nodes.DATACENTER)
+                    .put("dc", ask.datacenter())
                     .put("build", VERSION);
             // 1 is alive, 4 has failed.
             json.put("Status", member.getReachable() ? 1 : 4);
@@ -99,20 +99,20 @@ final class StatusRoutes {
     private static CompletableFuture<Answer> self(Ask ask) {
         ObjectNode json = Json.object();
         json.putObject("Config")
-                .put("Datacenter", Nodes.DATACENTER)
-                .put("PrimaryDatacenter", Nodes.DATACENTER)
+                .put("Datacenter", ask.datacenter())
+                .put("PrimaryDatacenter", ask.datacenter())
                 .put("NodeName", ask.from())
                 .put("NodeID", Nodes.id(ask.from()))
                 .put("Revision", "")
                 .put("Server", true)
                 .put("Version", VERSION);
-        json.putObject("DebugConfig").put("Datacenter", Nodes.DATACENTER).put("NodeName", ask.from());
+        json.putObject("DebugConfig").put("Datacenter", ask.datacenter()).put("NodeName", ask.from());
         ObjectNode member = json.putObject("Member")
                 .put("Name", ask.from())
                 .put("Addr", ask.from())
                 .put("Port", 8301)
                 .put("Status", 1);
-        member.putObject("Tags").put("role", "node").put("dc", Nodes.DATACENTER);
+        member.putObject("Tags").put("role", "node").put("dc", ask.datacenter());
         json.putObject("Meta");
         ObjectNode stats = json.putObject("Stats");
         stats.putObject("build").put("version", VERSION);

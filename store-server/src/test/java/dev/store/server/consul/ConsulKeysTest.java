@@ -316,7 +316,7 @@ class ConsulKeysTest extends OneNode {
 
     @Test
     void aRequestForAnotherClusterIsRefused() {
-        for (String parameter : List.of("dc", "partition", "peer")) {
+        for (String parameter : List.of("partition", "peer")) {
             Answer refused = consul.put(key + "?" + parameter + "=other", "1");
 
             assertThat(refused.status()).isIn(400, 500);
@@ -325,7 +325,7 @@ class ConsulKeysTest extends OneNode {
         assertThat(txn(List.of(op("set", "").replace("}}", ",\"Namespace\":\"other\"}}")))
                         .body())
                 .startsWith("Namespace");
-        assertThat(consul.get(key + "?dc=dc1&partition=default").status()).isEqualTo(404);
+        assertThat(consul.get(key + "?dc=any&partition=default").status()).isEqualTo(404);
     }
 
     @Test

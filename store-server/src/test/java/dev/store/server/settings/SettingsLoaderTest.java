@@ -37,6 +37,8 @@ class SettingsLoaderTest {
                 dns:
                   listen: 0.0.0.0:9
                   ttl: 5s
+                consul:
+                  datacenter: eu-1
                 raft:
                   listen: "[::1]:2"
                   advertise: a.example:2
@@ -126,7 +128,7 @@ class SettingsLoaderTest {
         assertThat(settings.snapshot())
                 .isEqualTo(new SnapshotSettings(128L << 20, Duration.ofHours(1), 10_000, 256L << 20));
         assertThat(settings.history()).isEqualTo(new HistorySettings(Duration.ofHours(1), 0, Duration.ofMinutes(1)));
-        assertThat(settings.limits()).isEqualTo(new LimitsSettings(1536 * 1024, 1_000, 100_000, 2, 4_096));
+        assertThat(settings.limits()).isEqualTo(new LimitsSettings(1536 * 1024, 100_000, 100_000, 2, 4_096));
         assertThat(settings.peer())
                 .isEqualTo(new PeerSettings(Duration.ofSeconds(10), Duration.ofSeconds(5), Duration.ofSeconds(2)));
         assertThat(settings.log()).isEqualTo(new LogSettings("info"));
@@ -156,6 +158,7 @@ class SettingsLoaderTest {
                                 Duration.ofSeconds(6)),
                         new HttpSettings(Optional.of(new Endpoint("0.0.0.0", 8)), true),
                         new DnsSettings(Optional.of(new Endpoint("0.0.0.0", 9)), true, Duration.ofSeconds(5)),
+                        new ConsulSettings(Optional.of("eu-1")),
                         new RaftSettings(
                                 new Endpoint("::1", 2), raft, Duration.ofMillis(300), Duration.ofMillis(600), "12@34"),
                         new TlsSettings(

@@ -156,7 +156,6 @@ class CatalogIT {
         for (String path : List.of("maintenance", "maintenance?enable=x", "service/maintenance/none?enable=true")) {
             both.put("agent/" + path, "");
         }
-        both.put("catalog/register", EXTERNAL + "'Datacenter':'dc2'}");
         both.refused("validation-status", "catalog/register", "{'Node':'ext'}", "Address");
         both.refused("validation-status", "catalog/register", EXTERNAL + "'ID':'x'}", "ID");
         both.refused(
@@ -314,6 +313,7 @@ class CatalogIT {
         both.register("{'Name':'a','Tags':['new']}");
         differs("check-copies", "health/checks/a", "/0/ServiceTags");
         differs("newer-service-fields", "agent/service/a", "/Datacenter");
+        pair.get("catalog/services?dc=dc2").differs(both.comparison(), "any-datacenter");
         differs("newer-service-fields", "agent/health/service/id/a", "/Checks/0/Type");
         differs("newer-service-fields", "catalog/services?filter=ServiceName==none", "/a");
         differs("generated-values", "agent/service/a", "/ContentHash");

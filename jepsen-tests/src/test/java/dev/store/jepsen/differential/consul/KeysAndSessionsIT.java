@@ -33,7 +33,7 @@ class KeysAndSessionsIT {
 
     @BeforeAll
     static void start() {
-        pair = ConsulPair.start(Map.of());
+        pair = ConsulPair.start(Map.of("consul.datacenter", "dc1"));
     }
 
     @AfterAll
@@ -318,6 +318,7 @@ class KeysAndSessionsIT {
                 "event/list", "event/list?name=x", "catalog/datacenters?dc=dc2", "status/leader?dc=dc2", "none-such")) {
             both.get(path);
         }
+        both.put("catalog/register", "{'Node':'far','Address':'127.0.0.5','Datacenter':'dc2'}");
         both.same("the leader is the only peer", side -> side.http()
                 .get("status/peers")
                 .json()

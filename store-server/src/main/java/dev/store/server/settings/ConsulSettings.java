@@ -1,0 +1,33 @@
+package dev.store.server.settings;
+
+import java.util.Optional;
+
+/**
+ * Settings of Consul's HTTP API.
+ *
+ * @param datacenter the name of the datacenter, if the operator chose one
+ */
+public record ConsulSettings(Optional<String> datacenter) {
+    static final Section SECTION = new Section("consul");
+    private static final Setting<Optional<String>> DATACENTER = SECTION.setting(
+            "datacenter",
+            Kind.optional(Kind.text("[a-z0-9_-]{1,63}", "1 to 63 characters of a-z, 0-9, '-' and '_'")),
+            "",
+            "Datacenter name in Consul's HTTP API; use the same on all members. If it is set, requests for another"
+                    + " datacenter are refused. Otherwise the name is dc1, and every name means this cluster.");
+
+    ConsulSettings(Values values) {
+        this(values.get(DATACENTER));
+    }
+
+    /** The name that responses show. */
+    public String datacenterName() {
+        return datacenter.orElse("dc1");
+    }
+
+    /** Whether a request that names this datacenter, or none, is meant for this cluster. */
+    public boolean serves(String requested) {
+        return requested.isEmpty()
+                || datacenter.map(requested::equalsIgnoreCase).orElse(true);
+    }
+}
