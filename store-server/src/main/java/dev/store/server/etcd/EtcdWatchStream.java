@@ -195,9 +195,9 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
     private void create(WatchCreateRequest create) {
         long id = create.getWatchId();
         try {
-            WatchSpec spec = WatchForm.of(create);
             parts.limits.check(watches.size(), parts.hub.size());
             parts.limits.demand(caller, KeySelection.of(create.getKey(), create.getRangeEnd()));
+            WatchSpec spec = WatchForm.of(create);
             if (id != 0 && watches.containsKey(id)) {
                 throw EtcdErrors.plain("mvcc: duplicate watch ID provided on the WatchStream");
             }
