@@ -28,7 +28,7 @@ class ConfigServerIT {
     private static final String V2 = "application/vnd.spring-cloud.config-server.v2+json";
     private static final String BINARY = "application/octet-stream";
     private static final Set<String> SHORT_FORM_APPLICATIONS =
-            Set.of("precedence", "scalars", "properties", "documents", "groups", "include", "imports");
+            Set.of("precedence", "scalars", "documents", "groups", "imports");
     private static final Repository SPECIAL_APPLICATIONS = new Repository(
             "special",
             Map.of(
@@ -196,14 +196,19 @@ class ConfigServerIT {
     private void compareAllForms(Repository repository) {
         for (String request : repository.requests()) {
             String file = repository.label() + "/" + request.replace('/', '-');
-            boolean equal = same("GET", request + "/" + repository.label(), V2)
-                    && same("GET", file + ".json", ANY)
-                    && same("GET", file + ".yml", ANY)
-                    && sameProperties(file + ".properties");
+            boolean allForms =
+                    Effort.isLong() || request.equals(repository.requests().get(0));
+            boolean equal = same("GET", request + "/" + repository.label(), V2) && (!allForms || sameFiles(file));
             if (!equal && repository.label().startsWith("random")) {
                 System.out.println(repository.label() + " has the files " + repository.files());
             }
         }
+    }
+
+    private boolean sameFiles(String path) {
+        return same("GET", path + ".json", ANY)
+                && same("GET", path + ".yml", ANY)
+                && sameProperties(path + ".properties");
     }
 
     private boolean same(String method, String path, String accept) {
