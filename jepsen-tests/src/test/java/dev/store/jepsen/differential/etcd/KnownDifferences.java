@@ -90,6 +90,7 @@ record KnownDifferences(KeyComparison servers) {
         servers.differs(
                 "etcd-sort-ties", getAll().setSortTarget(SortTarget.VALUE).setSortOrder(SortOrder.ASCEND));
 
+        servers.prepare(fill);
         servers.differs(
                 "etcd-range-stream-sort-target",
                 server -> Outcome.of(() -> KeyCalls.rangeStream(
