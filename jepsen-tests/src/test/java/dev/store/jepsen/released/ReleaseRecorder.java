@@ -36,6 +36,7 @@ class ReleaseRecorder {
             StoreCommand store = Release.command(folder, node);
             record(release, store, "writes.txt");
             leaveALockBehind(store);
+            new AdapterRecords(release, node).record();
             OwnedLeases.record(release, Release.inProcess(folder, node), node);
             record(release, store, "reads.txt");
             record(release, store, "status.txt");

@@ -47,6 +47,7 @@ class ReleasedIT {
 
             requireAnswers(release, node, "reads.txt", Additions::missingContent);
             requireAnswers(release, node, "status.txt", Additions::missingShape);
+            new AdapterRecords(release, node).check();
             store.succeed("config import '" + release.export().toAbsolutePath() + "' -n imported");
             assertThat(store.succeed("config get pay/limits.yaml -n imported")).contains("max: 1");
             if (Files.exists(release.contexts())) {
