@@ -115,8 +115,6 @@ class TrafficServiceTest extends OneNode {
                                 "routes: [{match: {pathPrefix: /shop}, rewrite: {path: /}, target: {service: " + name()
                                         + "}}]")))
                 .build());
-        Iterator<TrafficWatchResponse> watch = traffic()
-                .watch(TrafficWatchRequest.newBuilder().addServices(gateway).build());
 
         TrafficExplainResponse explained = traffic()
                 .explain(TrafficExplainRequest.newBuilder()
@@ -128,6 +126,9 @@ class TrafficServiceTest extends OneNode {
                 .containsExactly(95, 5);
         assertThat(explained.getRules().getTimeoutMs()).isEqualTo(2_000);
         assertThat(explained.getNotesList()).contains("the call continues with route split of " + name());
+        // A watch starts from the member's view, which the linearizable explain has brought up to date.
+        Iterator<TrafficWatchResponse> watch = traffic()
+                .watch(TrafficWatchRequest.newBuilder().addServices(gateway).build());
         assertThat(watch.next().getPolicies(0).getResolved().toString()).contains("canary@" + name());
         publish("timeout: 1s");
         assertThat(watch.next()
