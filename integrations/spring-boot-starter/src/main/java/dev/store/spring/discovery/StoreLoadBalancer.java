@@ -28,14 +28,14 @@ final class StoreLoadBalancer
 
     private final FollowedServices services;
     private final String service;
-    private final Duration patience;
+    private final Duration pickTimeout;
     private final Duration callTimeout;
 
     /** @param callTimeout after this time, a call whose outcome has not been reported counts as failed */
-    StoreLoadBalancer(FollowedServices services, String service, Duration patience, Duration callTimeout) {
+    StoreLoadBalancer(FollowedServices services, String service, Duration pickTimeout, Duration callTimeout) {
         this.services = services;
         this.service = service;
-        this.patience = patience;
+        this.pickTimeout = pickTimeout;
         this.callTimeout = callTimeout;
     }
 
@@ -72,7 +72,7 @@ final class StoreLoadBalancer
         return Mono.defer(() -> {
             Disposable.Swap onCancel = Disposables.swap();
             return Mono.fromFuture(balancer::ready)
-                    .timeout(patience)
+                    .timeout(pickTimeout)
                     .<Response<ServiceInstance>>map(known -> {
                         Chosen chosen = choose(balancer, request);
                         onCancel.replace(() -> chosen.end(false));
