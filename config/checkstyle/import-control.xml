@@ -136,7 +136,7 @@
       <disallow pkg="dev.store.raft"/>
       <!-- The exception: these look up what a caller with narrow permissions cannot read through a call. -->
       <file name="(Backend|Permissions|ConsulFace|LocalMember|SessionMonitor|SessionInvalidator)" regex="true">
-        <allow pkg="dev.store.server.records"/>
+        <allow pkg="dev.store.server.core.records"/>
         <allow pkg="dev.store.raft"/>
       </file>
     </subpackage>

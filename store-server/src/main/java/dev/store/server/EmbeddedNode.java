@@ -7,7 +7,7 @@ import dev.store.raft.ReplicaInfo;
 import dev.store.raft.consensus.FatalHandler;
 import dev.store.raft.consensus.RatisIsolation;
 import dev.store.raft.keyspace.FeatureLevel;
-import dev.store.server.records.RecordCommand;
+import dev.store.server.core.records.RecordCommand;
 import dev.store.server.settings.ServerSettings;
 import dev.store.server.settings.SettingsException;
 import dev.store.server.settings.SettingsLoader;

@@ -1,12 +1,12 @@
 package dev.store.server;
 
-import dev.store.server.edge.HandoverPort;
-import dev.store.server.edge.HttpHandover;
-import dev.store.server.http.HttpPort;
-import dev.store.server.http.HttpServer;
+import dev.store.server.core.grpc.HandoverPort;
+import dev.store.server.core.grpc.HttpHandover;
+import dev.store.server.core.http.HttpPort;
+import dev.store.server.core.http.HttpServer;
 import dev.store.server.settings.Endpoint;
 import dev.store.server.settings.HttpSettings;
-import dev.store.server.tls.NodeTls;
+import dev.store.server.core.tls.NodeTls;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,7 @@ import dev.store.raft.consensus.FatalHandler;
 import dev.store.server.settings.EffectiveSettings;
 import dev.store.server.settings.ServerSettings;
 import dev.store.server.settings.SettingsPrinter;
-import dev.store.server.tls.TlsException;
+import dev.store.server.core.tls.TlsException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package dev.store.server;
 
 import dev.store.raft.Replica;
-import dev.store.server.edge.GrpcPort;
-import dev.store.server.http.HttpPort;
+import dev.store.server.core.grpc.GrpcPort;
+import dev.store.server.core.http.HttpPort;
 import dev.store.server.settings.ServerSettings;
-import dev.store.server.tracing.Tracing;
+import dev.store.server.core.tracing.Tracing;
 import org.jspecify.annotations.Nullable;
 
 /** The tracing of a node, if its settings want it; nothing of OpenTelemetry is loaded otherwise. */

@@ -25,7 +25,7 @@ import dev.store.raft.storage.RocksStore;
 import dev.store.raft.storage.StorageOptions;
 import dev.store.raft.watch.RingWatchHub;
 import dev.store.raft.watch.WatchOptions;
-import dev.store.server.records.RecordFeed;
+import dev.store.server.core.records.RecordFeed;
 import dev.store.server.settings.InitialMember;
 import dev.store.server.settings.ServerSettings;
 import java.nio.file.Path;

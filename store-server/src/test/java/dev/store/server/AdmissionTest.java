@@ -22,7 +22,7 @@ import dev.store.api.v1.ResolveRequest;
 import dev.store.api.v1.StatusRequest;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.ReplicaInfo.MemberAddress;
-import dev.store.server.edge.Admission;
+import dev.store.server.core.grpc.Admission;
 import dev.store.server.testing.SilentCall;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;

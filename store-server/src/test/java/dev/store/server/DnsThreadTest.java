@@ -2,7 +2,7 @@ package dev.store.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.server.face.Face;
+import dev.store.server.core.module.Face;
 import dev.store.server.settings.SettingsLoader;
 import dev.store.server.settings.SettingsSources;
 import dev.store.server.testing.TestCluster;

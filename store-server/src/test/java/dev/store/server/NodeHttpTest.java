@@ -3,10 +3,10 @@ package dev.store.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.store.server.edge.Gate;
-import dev.store.server.edge.GrpcPort;
-import dev.store.server.http.HttpBehind;
-import dev.store.server.http.HttpPort;
+import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.grpc.GrpcPort;
+import dev.store.server.core.http.HttpBehind;
+import dev.store.server.core.http.HttpPort;
 import dev.store.server.settings.ClientSettings;
 import dev.store.server.settings.Endpoint;
 import dev.store.server.settings.HttpSettings;

@@ -16,7 +16,7 @@ import dev.store.api.v1.Put;
 import dev.store.api.v1.PutRequest;
 import dev.store.api.v1.PutResponse;
 import dev.store.api.v1.RemoveRequest;
-import dev.store.server.health.HealthMonitor;
+import dev.store.server.core.health.HealthMonitor;
 import dev.store.server.testing.SharedCluster;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;

@@ -1,9 +1,9 @@
 package dev.store.server.access;
 
 import dev.store.raft.access.AccessTable;
-import dev.store.server.edge.ClientCertificate;
-import dev.store.server.edge.Gate;
-import dev.store.server.edge.Identity;
+import dev.store.server.core.grpc.ClientCertificate;
+import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.grpc.Identity;
 import dev.store.server.settings.IdentityProvider;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.store.server.access;
 
 import dev.store.api.error.StoreException;
 import dev.store.raft.Caller;
-import dev.store.server.edge.Gate;
+import dev.store.server.core.grpc.Gate;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;

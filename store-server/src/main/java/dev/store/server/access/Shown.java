@@ -7,7 +7,7 @@ import dev.store.raft.access.BuiltInRoles;
 import dev.store.raft.v1.AccessRoleRecord;
 import dev.store.raft.v1.AccessTokenRecord;
 import dev.store.raft.v1.AccessUserRecord;
-import dev.store.server.accounts.Stored;
+import dev.store.server.core.access.Stored;
 import java.util.List;
 
 /** Users, roles and tokens as callers see them: without hashes. */

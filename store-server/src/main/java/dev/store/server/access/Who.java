@@ -16,9 +16,9 @@ import dev.store.raft.access.Demand;
 import dev.store.raft.access.HeldGrant;
 import dev.store.raft.access.NameSpan;
 import dev.store.raft.access.Rights;
-import dev.store.server.accounts.AccountRules;
-import dev.store.server.edge.Gate;
-import dev.store.server.edge.Headers;
+import dev.store.server.core.access.AccountRules;
+import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.grpc.Headers;
 import java.util.List;
 
 /** Tells callers who they are, and who may do what. */

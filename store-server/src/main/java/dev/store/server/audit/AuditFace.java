@@ -1,8 +1,8 @@
 package dev.store.server.audit;
 
-import dev.store.server.face.Core;
-import dev.store.server.face.Face;
-import dev.store.server.face.Ports;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Face;
+import dev.store.server.core.module.Ports;
 import dev.store.server.settings.AuditSettings;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -4,8 +4,8 @@ import com.google.protobuf.Message;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessGrpc;
 import dev.store.raft.Caller;
-import dev.store.server.edge.Gate;
-import dev.store.server.edge.Rule;
+import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.grpc.Rule;
 import java.util.Set;
 
 /** Turns the calls and denials that the authorizer reports into audit lines. Thread-safe, and never blocks on the file. */

@@ -1,15 +1,15 @@
 package dev.store.server.configuration;
 
 import dev.store.api.error.StoreException;
-import dev.store.server.edge.Headers;
-import dev.store.server.face.Core;
-import dev.store.server.face.Face;
-import dev.store.server.face.Ports;
-import dev.store.server.metrics.Figures;
-import dev.store.server.records.ContentRule;
-import dev.store.server.records.ContentTrees;
-import dev.store.server.records.RecordView;
-import dev.store.server.records.Records;
+import dev.store.server.core.grpc.Headers;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Face;
+import dev.store.server.core.module.Ports;
+import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.records.ContentRule;
+import dev.store.server.core.records.ContentTrees;
+import dev.store.server.core.records.RecordView;
+import dev.store.server.core.records.Records;
 import java.time.Duration;
 import java.util.List;
 

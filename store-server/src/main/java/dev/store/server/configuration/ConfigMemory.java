@@ -1,6 +1,6 @@
 package dev.store.server.configuration;
 
-import dev.store.server.records.ViewMemory;
+import dev.store.server.core.records.ViewMemory;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package dev.store.server.configuration;
 
-import dev.store.server.edge.Gate;
-import dev.store.server.edge.Headers;
-import dev.store.server.edge.ReadPool;
-import dev.store.server.records.Records;
+import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.grpc.Headers;
+import dev.store.server.core.grpc.ReadPool;
+import dev.store.server.core.records.Records;
 
 /**
  * What the calls of the configuration service share.

@@ -10,7 +10,7 @@ import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigRetention;
 import dev.store.api.v1.ConfigSubscription;
 import dev.store.raft.keyspace.Requests;
-import dev.store.server.gray.AddressRange;
+import dev.store.server.core.canary.AddressRange;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

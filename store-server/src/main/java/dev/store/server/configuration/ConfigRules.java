@@ -12,7 +12,7 @@ import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.api.v1.ConfigSubscription;
 import dev.store.raft.access.Demand;
 import dev.store.raft.access.NameSpan;
-import dev.store.server.edge.Rule;
+import dev.store.server.core.grpc.Rule;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;

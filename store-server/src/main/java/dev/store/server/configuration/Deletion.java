@@ -7,7 +7,7 @@ import dev.store.api.v1.ConfigEntry;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.CommandResult;
-import dev.store.server.records.RecordCommand;
+import dev.store.server.core.records.RecordCommand;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

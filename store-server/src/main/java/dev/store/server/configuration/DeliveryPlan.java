@@ -1,7 +1,7 @@
 package dev.store.server.configuration;
 
 import dev.store.api.v1.ConfigChangeKind;
-import dev.store.server.gray.Instance;
+import dev.store.server.core.canary.Instance;
 import org.jspecify.annotations.Nullable;
 
 /**

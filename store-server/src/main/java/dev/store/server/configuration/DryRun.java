@@ -6,7 +6,7 @@ import dev.store.api.v1.ConfigOutcome;
 import dev.store.api.v1.ConfigPublishResponse;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
-import dev.store.server.records.RecordCommand;
+import dev.store.server.core.records.RecordCommand;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -5,7 +5,7 @@ import dev.store.api.v1.ConfigGrayRule;
 import dev.store.api.v1.ConfigKey;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
-import dev.store.server.gray.GrayRule;
+import dev.store.server.core.canary.GrayRule;
 import java.util.Comparator;
 import java.util.List;
 

@@ -2,8 +2,8 @@ package dev.store.server.configuration;
 
 import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigRecord;
-import dev.store.server.gray.GrayRule;
-import dev.store.server.gray.Instance;
+import dev.store.server.core.canary.GrayRule;
+import dev.store.server.core.canary.Instance;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -6,7 +6,7 @@ import dev.store.api.v1.ConfigEntry;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.v1.ConfigLabel;
 import dev.store.raft.v1.ConfigVersionRecord;
-import dev.store.server.records.Maker;
+import dev.store.server.core.records.Maker;
 import java.util.Map;
 import java.util.TreeMap;
 

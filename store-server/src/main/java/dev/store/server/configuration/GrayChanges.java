@@ -17,7 +17,7 @@ import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigRecord;
-import dev.store.server.records.RecordCommand;
+import dev.store.server.core.records.RecordCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

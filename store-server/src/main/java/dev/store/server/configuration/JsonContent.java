@@ -14,7 +14,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
-import dev.store.server.http.JsonFault;
+import dev.store.server.core.http.JsonFault;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

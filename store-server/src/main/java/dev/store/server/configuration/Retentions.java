@@ -6,7 +6,7 @@ import dev.store.raft.Caller;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.ConfigPolicyRecord;
-import dev.store.server.records.RecordCommand;
+import dev.store.server.core.records.RecordCommand;
 import java.util.concurrent.CompletableFuture;
 
 /** How long versions are kept: said here, done by the next publication of each entry. */

@@ -20,7 +20,7 @@ import dev.store.raft.keyspace.Requests;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.ConfigSchemaRecord;
-import dev.store.server.records.RecordCommand;
+import dev.store.server.core.records.RecordCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -14,7 +14,7 @@ import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigRecord;
-import dev.store.server.gray.Instance;
+import dev.store.server.core.canary.Instance;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;

@@ -7,7 +7,7 @@ import dev.store.api.v1.ConfigKnown;
 import dev.store.api.v1.ConfigReceipt;
 import dev.store.api.v1.ConfigSubscription;
 import dev.store.raft.Caller;
-import dev.store.server.gray.Instance;
+import dev.store.server.core.canary.Instance;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

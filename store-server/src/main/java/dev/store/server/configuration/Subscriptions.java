@@ -4,7 +4,7 @@ import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigReceipt;
-import dev.store.server.metrics.Figures;
+import dev.store.server.core.metrics.Figures;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

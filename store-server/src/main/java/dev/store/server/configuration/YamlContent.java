@@ -45,7 +45,7 @@ final class YamlContent {
         return documents(text, false);
     }
 
-    /** The first document, with numbers and booleans as {@link dev.store.server.records.WrittenScalar}s. */
+    /** The first document, with numbers and booleans as {@link dev.store.server.core.records.WrittenScalar}s. */
     static JsonNode parseAsWritten(String text) throws Content.Malformed {
         return documents(text, true).stream().findFirst().orElse(NullNode.getInstance());
     }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
-import dev.store.server.records.WrittenScalar;
+import dev.store.server.core.records.WrittenScalar;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Pattern;

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import dev.store.server.http.LargeBodies;
+import dev.store.server.core.http.LargeBodies;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -6,7 +6,7 @@ import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
-import dev.store.server.http.Calls;
+import dev.store.server.core.http.Calls;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;

@@ -2,8 +2,8 @@ package dev.store.server.consul;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.store.server.records.KnownInstance;
-import dev.store.server.records.KnownServices;
+import dev.store.server.core.records.KnownInstance;
+import dev.store.server.core.records.KnownServices;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

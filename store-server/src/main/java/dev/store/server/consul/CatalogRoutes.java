@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.api.v1.InstanceState;
-import dev.store.server.records.Instances;
+import dev.store.server.core.records.Instances;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -14,7 +14,7 @@ import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceOrBuilder;
 import dev.store.api.v1.ReportedCheck;
 import dev.store.api.v1.TcpCheck;
-import dev.store.server.records.Instances;
+import dev.store.server.core.records.Instances;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -1,10 +1,10 @@
 package dev.store.server.consul;
 
 import dev.store.raft.access.ConsulKeys;
-import dev.store.server.face.Core;
-import dev.store.server.face.Face;
-import dev.store.server.face.Ports;
-import dev.store.server.records.KnownServices;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Face;
+import dev.store.server.core.module.Ports;
+import dev.store.server.core.records.KnownServices;
 
 /** Consul's HTTP API. */
 public final class ConsulFace implements Face {

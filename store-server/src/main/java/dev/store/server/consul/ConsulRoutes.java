@@ -1,7 +1,7 @@
 package dev.store.server.consul;
 
 import com.linecorp.armeria.common.HttpMethod;
-import dev.store.server.http.PermissionChecks;
+import dev.store.server.core.http.PermissionChecks;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;

@@ -9,7 +9,7 @@ import dev.store.api.v1.RangeRequest;
 import dev.store.api.v1.RangeResult;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.TxnRequest;
-import dev.store.server.http.LargeBodies;
+import dev.store.server.core.http.LargeBodies;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;

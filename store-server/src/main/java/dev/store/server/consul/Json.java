@@ -11,7 +11,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.POJONode;
 import com.linecorp.armeria.common.HttpData;
-import dev.store.server.http.JsonFault;
+import dev.store.server.core.http.JsonFault;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -14,7 +14,7 @@ import dev.store.api.v1.TxnRequest;
 import dev.store.api.v1.TxnResponse;
 import dev.store.raft.access.ConsulKeys;
 import dev.store.server.consul.KeyOp.Verb;
-import dev.store.server.http.PermissionChecks;
+import dev.store.server.core.http.PermissionChecks;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;

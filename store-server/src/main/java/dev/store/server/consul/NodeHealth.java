@@ -1,8 +1,8 @@
 package dev.store.server.consul;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.store.server.records.KnownInstance;
-import dev.store.server.records.KnownServices;
+import dev.store.server.core.records.KnownInstance;
+import dev.store.server.core.records.KnownServices;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;

@@ -8,7 +8,7 @@ import dev.store.raft.Caller;
 import dev.store.raft.access.Demand;
 import dev.store.raft.access.NameSpan;
 import dev.store.raft.access.Rights;
-import dev.store.server.records.Instances;
+import dev.store.server.core.records.Instances;
 import java.util.List;
 
 /**

@@ -6,7 +6,7 @@ import com.google.common.cache.CacheBuilder;
 import dev.store.api.v1.CheckState;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
-import dev.store.server.records.Instances;
+import dev.store.server.core.records.Instances;
 import java.util.List;
 import java.util.Optional;
 

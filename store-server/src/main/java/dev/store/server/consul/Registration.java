@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.api.Limits;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.Port;
-import dev.store.server.records.Instances;
+import dev.store.server.core.records.Instances;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -11,7 +11,7 @@ import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeRequest;
 import dev.store.api.v1.TxnRequest;
 import dev.store.api.v1.TxnResponse;
-import dev.store.server.http.PermissionChecks;
+import dev.store.server.core.http.PermissionChecks;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

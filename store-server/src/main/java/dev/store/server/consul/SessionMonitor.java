@@ -1,8 +1,8 @@
 package dev.store.server.consul;
 
 import dev.store.raft.lease.LeaseState;
-import dev.store.server.face.Core;
-import dev.store.server.records.KnownServices;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.records.KnownServices;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -11,7 +11,7 @@ import dev.store.api.v1.LeaseRevokeRequest;
 import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeRequest;
 import dev.store.api.v1.TxnRequest;
-import dev.store.server.http.PermissionChecks;
+import dev.store.server.core.http.PermissionChecks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -9,7 +9,7 @@ import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceOrBuilder;
 import dev.store.api.v1.InstanceState;
-import dev.store.server.records.Instances;
+import dev.store.server.core.records.Instances;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -6,7 +6,7 @@ import com.linecorp.armeria.common.HttpData;
 import dev.store.api.Limits;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceOrBuilder;
-import dev.store.server.records.Instances;
+import dev.store.server.core.records.Instances;
 import java.util.Map;
 
 /**

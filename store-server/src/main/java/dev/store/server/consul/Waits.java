@@ -2,7 +2,7 @@ package dev.store.server.consul;
 
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
-import dev.store.server.http.LargeBodies;
+import dev.store.server.core.http.LargeBodies;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

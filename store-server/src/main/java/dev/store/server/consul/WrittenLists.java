@@ -1,7 +1,7 @@
 package dev.store.server.consul;
 
 import com.linecorp.armeria.common.HttpData;
-import dev.store.server.http.LargeBodies;
+import dev.store.server.core.http.LargeBodies;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;

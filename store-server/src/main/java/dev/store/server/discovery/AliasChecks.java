@@ -7,7 +7,7 @@ import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.MemberRole;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
-import dev.store.server.records.Instances;
+import dev.store.server.core.records.Instances;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -2,7 +2,7 @@ package dev.store.server.discovery;
 
 import dev.store.api.v1.Check;
 import dev.store.api.v1.Instance;
-import dev.store.server.records.Instances;
+import dev.store.server.core.records.Instances;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;

@@ -8,7 +8,7 @@ import dev.store.api.v1.InstanceState;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.v1.CheckRecord;
 import dev.store.raft.v1.InstanceRecord;
-import dev.store.server.records.Instances;
+import dev.store.server.core.records.Instances;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -8,7 +8,7 @@ import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.OutlierPolicy;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.ServicePolicy;
-import dev.store.server.records.Instances;
+import dev.store.server.core.records.Instances;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;

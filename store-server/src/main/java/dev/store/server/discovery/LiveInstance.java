@@ -5,7 +5,7 @@ import dev.store.api.v1.CheckState;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
-import dev.store.server.records.KnownInstance;
+import dev.store.server.core.records.KnownInstance;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package dev.store.server.discovery;
 import com.google.common.net.HostAndPort;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.HealthStatus;
-import dev.store.server.edge.NameLookups;
+import dev.store.server.core.grpc.NameLookups;
 import dev.store.server.settings.AddressRange;
 import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;

@@ -9,7 +9,7 @@ import dev.store.raft.Caller;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.HeartbeatRecord;
 import dev.store.raft.v1.ServiceRecord;
-import dev.store.server.records.RecordCommand;
+import dev.store.server.core.records.RecordCommand;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -8,7 +8,7 @@ import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.CheckRecord;
 import dev.store.raft.v1.InstanceRecord;
 import dev.store.raft.v1.ServiceRecord;
-import dev.store.server.records.Instances;
+import dev.store.server.core.records.Instances;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;

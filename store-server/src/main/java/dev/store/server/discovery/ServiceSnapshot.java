@@ -5,7 +5,7 @@ import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.ResolveResponse;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.ServiceSummary;
-import dev.store.server.records.KnownService;
+import dev.store.server.core.records.KnownService;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

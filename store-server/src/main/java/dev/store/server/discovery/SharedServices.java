@@ -1,9 +1,9 @@
 package dev.store.server.discovery;
 
-import dev.store.server.records.Instances;
-import dev.store.server.records.KnownInstance;
-import dev.store.server.records.KnownService;
-import dev.store.server.records.KnownServices;
+import dev.store.server.core.records.Instances;
+import dev.store.server.core.records.KnownInstance;
+import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.KnownServices;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;

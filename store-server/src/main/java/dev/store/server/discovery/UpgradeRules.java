@@ -4,8 +4,8 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.Check;
 import dev.store.api.v1.Instance;
-import dev.store.server.records.Instances;
-import dev.store.server.records.NewestLevel;
+import dev.store.server.core.records.Instances;
+import dev.store.server.core.records.NewestLevel;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
-import dev.store.server.records.Instances;
+import dev.store.server.core.records.Instances;
 import java.util.Map;
 import java.util.TreeMap;
 import org.xbill.DNS.Type;

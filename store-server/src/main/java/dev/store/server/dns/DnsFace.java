@@ -1,11 +1,11 @@
 package dev.store.server.dns;
 
 import dev.store.raft.NamedThreads;
-import dev.store.server.face.Core;
-import dev.store.server.face.Face;
-import dev.store.server.face.Ports;
-import dev.store.server.metrics.Figures;
-import dev.store.server.records.KnownServices;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Face;
+import dev.store.server.core.module.Ports;
+import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.records.KnownServices;
 import dev.store.server.settings.DnsSettings;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.store.server.dns;
 
-import dev.store.server.edge.SocketBuffers;
+import dev.store.server.core.grpc.SocketBuffers;
 import dev.store.server.settings.Endpoint;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;

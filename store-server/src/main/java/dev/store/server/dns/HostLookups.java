@@ -1,6 +1,6 @@
 package dev.store.server.dns;
 
-import dev.store.server.edge.NameLookups;
+import dev.store.server.core.grpc.NameLookups;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;

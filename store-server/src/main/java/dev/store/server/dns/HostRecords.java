@@ -4,7 +4,7 @@ import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.Port;
-import dev.store.server.records.Instances;
+import dev.store.server.core.records.Instances;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;

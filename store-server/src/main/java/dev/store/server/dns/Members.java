@@ -6,8 +6,8 @@ import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.raft.ReplicaInfo;
-import dev.store.server.records.Instances;
-import dev.store.server.records.KnownService;
+import dev.store.server.core.records.Instances;
+import dev.store.server.core.records.KnownService;
 import dev.store.server.settings.Endpoint;
 import java.util.List;
 

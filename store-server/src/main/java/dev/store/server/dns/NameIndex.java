@@ -2,8 +2,8 @@ package dev.store.server.dns;
 
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
-import dev.store.server.records.Instances;
-import dev.store.server.records.KnownService;
+import dev.store.server.core.records.Instances;
+import dev.store.server.core.records.KnownService;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.HashMap;

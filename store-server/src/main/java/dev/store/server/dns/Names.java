@@ -1,9 +1,9 @@
 package dev.store.server.dns;
 
 import dev.store.api.v1.InstanceState;
-import dev.store.server.records.KnownInstance;
-import dev.store.server.records.KnownService;
-import dev.store.server.records.KnownServices;
+import dev.store.server.core.records.KnownInstance;
+import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.KnownServices;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.store.server.dns;
 
-import dev.store.server.metrics.Figures;
+import dev.store.server.core.metrics.Figures;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;

@@ -5,7 +5,7 @@ import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.raft.access.NameSpan;
-import dev.store.server.records.KnownService;
+import dev.store.server.core.records.KnownService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package dev.store.server.dns;
 
-import dev.store.server.edge.SocketBuffers;
+import dev.store.server.core.grpc.SocketBuffers;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

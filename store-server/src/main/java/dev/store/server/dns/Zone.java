@@ -4,7 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.store.api.v1.InstanceState;
 import dev.store.raft.access.NameSpan;
-import dev.store.server.edge.Gate;
+import dev.store.server.core.grpc.Gate;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;

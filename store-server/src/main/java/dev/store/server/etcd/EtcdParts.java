@@ -1,7 +1,7 @@
 package dev.store.server.etcd;
 
 import dev.store.raft.Replica;
-import dev.store.server.edge.Reads;
+import dev.store.server.core.grpc.Reads;
 import java.util.concurrent.Executor;
 
 /**

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.ScopedKey;
-import dev.store.server.edge.AnswerStream;
+import dev.store.server.core.grpc.AnswerStream;
 import dev.store.server.etcd.v3.KeyValue;
 import dev.store.server.etcd.v3.RangeRequest;
 import dev.store.server.etcd.v3.RangeResponse;

@@ -3,8 +3,8 @@ package dev.store.server.etcd;
 import dev.store.raft.Caller;
 import dev.store.server.etcd.v3.WatchGrpc;
 import dev.store.server.etcd.v3.WatchRequest;
-import dev.store.server.watch.WatchBinding;
-import dev.store.server.watch.WatchLimits;
+import dev.store.server.core.watch.WatchBinding;
+import dev.store.server.core.watch.WatchLimits;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 

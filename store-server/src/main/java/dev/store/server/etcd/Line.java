@@ -18,7 +18,7 @@ import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.keyspace.TxnRules;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
-import dev.store.server.edge.Replies;
+import dev.store.server.core.grpc.Replies;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;

@@ -2,7 +2,7 @@ package dev.store.server.etcd;
 
 import dev.store.raft.keyspace.Requests;
 import dev.store.raft.v1.AddLearnerChange;
-import dev.store.server.edge.Encryption;
+import dev.store.server.core.grpc.Encryption;
 import dev.store.server.settings.Endpoint;
 import dev.store.server.settings.TlsMode;
 import io.grpc.Context;

@@ -13,7 +13,7 @@ import dev.store.raft.watch.EventEncoding;
 import dev.store.raft.watch.WatchOutput;
 import dev.store.raft.watch.WatchSpec;
 import dev.store.raft.watch.Watcher;
-import dev.store.server.edge.AnswerStream;
+import dev.store.server.core.grpc.AnswerStream;
 import dev.store.server.etcd.v3.KeyValue;
 import dev.store.server.etcd.v3.LeaderResponse;
 import io.grpc.StatusRuntimeException;

@@ -4,7 +4,7 @@ import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.raft.Caller;
-import dev.store.server.edge.AnswerMemory;
+import dev.store.server.core.grpc.AnswerMemory;
 import java.util.concurrent.Semaphore;
 
 /**

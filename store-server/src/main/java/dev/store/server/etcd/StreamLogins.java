@@ -1,7 +1,7 @@
 package dev.store.server.etcd;
 
-import dev.store.server.accounts.LoginRenewal;
-import dev.store.server.edge.Gate;
+import dev.store.server.core.access.LoginRenewal;
+import dev.store.server.core.grpc.Gate;
 import dev.store.server.etcd.v3.ElectionGrpc;
 import dev.store.server.etcd.v3.LockGrpc;
 import io.grpc.ForwardingServerCall;

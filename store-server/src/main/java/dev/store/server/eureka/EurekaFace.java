@@ -1,9 +1,9 @@
 package dev.store.server.eureka;
 
-import dev.store.server.face.Core;
-import dev.store.server.face.Face;
-import dev.store.server.face.Ports;
-import dev.store.server.records.KnownServices;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Face;
+import dev.store.server.core.module.Ports;
+import dev.store.server.core.records.KnownServices;
 
 /** Eureka's REST interface. */
 public final class EurekaFace implements Face {

@@ -1,7 +1,7 @@
 package dev.store.server.eureka;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.store.server.records.KnownServices;
+import dev.store.server.core.records.KnownServices;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Iterator;

@@ -8,7 +8,7 @@ import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.Port;
-import dev.store.server.records.Instances;
+import dev.store.server.core.records.Instances;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

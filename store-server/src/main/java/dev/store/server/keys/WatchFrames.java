@@ -5,7 +5,7 @@ import dev.store.api.v1.WatchCreated;
 import dev.store.api.v1.WatchLagging;
 import dev.store.api.v1.WatchResponse;
 import dev.store.raft.watch.WatchOutput;
-import dev.store.server.watch.WatchFrame;
+import dev.store.server.core.watch.WatchFrame;
 
 /** The form on the wire of what comes out of a watcher. */
 final class WatchFrames {

@@ -12,7 +12,7 @@ import dev.store.raft.v1.BarrierPartyRecord;
 import dev.store.raft.v1.BarrierRecord;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.OpenBarrier;
-import dev.store.server.records.RecordCommand;
+import dev.store.server.core.records.RecordCommand;
 import java.util.Map;
 
 /** The transactions of double barriers, each one command. */

@@ -9,7 +9,7 @@ import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.LockQueue;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.v1.LockWaiterRecord;
-import dev.store.server.records.Maker;
+import dev.store.server.core.records.Maker;
 
 /**
  * An entry in the queue of a lock.

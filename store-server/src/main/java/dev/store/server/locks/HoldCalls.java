@@ -18,7 +18,7 @@ import dev.store.raft.keyspace.LockQueue;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.Requests;
 import dev.store.raft.v1.LockWaiterRecord;
-import dev.store.server.records.Maker;
+import dev.store.server.core.records.Maker;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

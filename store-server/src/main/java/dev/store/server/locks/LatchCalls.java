@@ -18,7 +18,7 @@ import dev.store.raft.keyspace.Scope;
 import dev.store.raft.v1.BarrierRecord;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.Latch;
-import dev.store.server.records.RecordCommand;
+import dev.store.server.core.records.RecordCommand;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

@@ -14,7 +14,7 @@ import dev.store.raft.keyspace.LockQueue;
 import dev.store.raft.keyspace.Scope;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.LockOwnerRecord;
-import dev.store.server.records.RecordCommand;
+import dev.store.server.core.records.RecordCommand;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -12,7 +12,7 @@ import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.LockOwnerRecord;
 import dev.store.raft.v1.LockWaiterRecord;
-import dev.store.server.records.RecordCommand;
+import dev.store.server.core.records.RecordCommand;
 import java.util.Optional;
 
 /** The transactions of locks, each one command. */

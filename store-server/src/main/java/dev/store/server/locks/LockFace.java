@@ -1,12 +1,12 @@
 package dev.store.server.locks;
 
 import dev.store.api.error.StoreException;
-import dev.store.server.edge.LeaseGuard;
-import dev.store.server.face.Core;
-import dev.store.server.face.Face;
-import dev.store.server.face.Ports;
-import dev.store.server.metrics.Figures;
-import dev.store.server.records.RecordView;
+import dev.store.server.core.grpc.LeaseGuard;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Face;
+import dev.store.server.core.module.Ports;
+import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.records.RecordView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

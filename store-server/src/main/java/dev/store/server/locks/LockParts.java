@@ -1,9 +1,9 @@
 package dev.store.server.locks;
 
 import dev.store.raft.Replica;
-import dev.store.server.edge.Headers;
-import dev.store.server.edge.LeaseGuard;
-import dev.store.server.records.Records;
+import dev.store.server.core.grpc.Headers;
+import dev.store.server.core.grpc.LeaseGuard;
+import dev.store.server.core.records.Records;
 
 /**
  * What the calls of this face work with.

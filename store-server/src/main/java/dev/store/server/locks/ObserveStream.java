@@ -1,7 +1,7 @@
 package dev.store.server.locks;
 
 import dev.store.api.v1.ObserveLockResponse;
-import dev.store.server.edge.Headers;
+import dev.store.server.core.grpc.Headers;
 import io.grpc.stub.ServerCallStreamObserver;
 import org.jspecify.annotations.Nullable;
 

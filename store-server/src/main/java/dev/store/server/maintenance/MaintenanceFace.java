@@ -1,8 +1,8 @@
 package dev.store.server.maintenance;
 
-import dev.store.server.face.Core;
-import dev.store.server.face.Face;
-import dev.store.server.face.Ports;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Face;
+import dev.store.server.core.module.Ports;
 
 /** The members of the cluster, and what operators ask of one. */
 public final class MaintenanceFace implements Face {

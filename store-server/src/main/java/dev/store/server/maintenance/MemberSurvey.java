@@ -9,7 +9,7 @@ import dev.store.raft.Members;
 import dev.store.raft.Replica;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.ReplicaInfo.MemberAddress;
-import dev.store.server.edge.NodeFigures;
+import dev.store.server.core.grpc.NodeFigures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,7 +2,7 @@ package dev.store.server.spring;
 
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigKey;
-import dev.store.server.springfiles.Property;
+import dev.store.server.core.spring.Property;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.store.server.spring;
 
-import dev.store.server.springfiles.Property;
+import dev.store.server.core.spring.Property;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

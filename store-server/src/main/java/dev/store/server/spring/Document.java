@@ -1,11 +1,11 @@
 package dev.store.server.spring;
 
 import dev.store.api.v1.ConfigEntry;
-import dev.store.server.springfiles.Property;
-import dev.store.server.springfiles.SpringJson;
-import dev.store.server.springfiles.SpringProperties;
-import dev.store.server.springfiles.SpringYaml;
-import dev.store.server.springfiles.UnreadableFileException;
+import dev.store.server.core.spring.Property;
+import dev.store.server.core.spring.SpringJson;
+import dev.store.server.core.spring.SpringProperties;
+import dev.store.server.core.spring.SpringYaml;
+import dev.store.server.core.spring.UnreadableFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

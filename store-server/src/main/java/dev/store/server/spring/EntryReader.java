@@ -11,7 +11,7 @@ import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigListRequest;
 import dev.store.api.v1.ConfigType;
-import dev.store.server.http.Calls;
+import dev.store.server.core.http.Calls;
 import io.grpc.Channel;
 import java.util.ArrayList;
 import java.util.List;

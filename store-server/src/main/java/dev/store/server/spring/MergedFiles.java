@@ -1,6 +1,6 @@
 package dev.store.server.spring;
 
-import dev.store.server.springfiles.Yaml11;
+import dev.store.server.core.spring.Yaml11;
 import java.util.List;
 import java.util.Map;
 import org.snakeyaml.engine.v2.api.Dump;

@@ -1,7 +1,7 @@
 package dev.store.server.spring;
 
 import dev.store.api.Limits;
-import dev.store.server.springfiles.Property;
+import dev.store.server.core.spring.Property;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -6,7 +6,7 @@ import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.MediaType;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigKey;
-import dev.store.server.springfiles.Property;
+import dev.store.server.core.spring.Property;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.store.server.spring;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import dev.store.api.error.GrpcErrors;
-import dev.store.server.http.HttpErrors;
+import dev.store.server.core.http.HttpErrors;
 import io.grpc.Status;
 
 /** The errors of this adapter, with the HTTP status that the Config Server returns for the same cause. */

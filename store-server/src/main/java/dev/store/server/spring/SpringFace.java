@@ -1,8 +1,8 @@
 package dev.store.server.spring;
 
-import dev.store.server.face.Core;
-import dev.store.server.face.Face;
-import dev.store.server.face.Ports;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Face;
+import dev.store.server.core.module.Ports;
 
 /** Spring Cloud Config's HTTP API. */
 public final class SpringFace implements Face {

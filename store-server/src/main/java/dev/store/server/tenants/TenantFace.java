@@ -1,10 +1,10 @@
 package dev.store.server.tenants;
 
-import dev.store.server.face.Core;
-import dev.store.server.face.Face;
-import dev.store.server.face.Ports;
-import dev.store.server.quotas.QuotaView;
-import dev.store.server.records.RecordView;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Face;
+import dev.store.server.core.module.Ports;
+import dev.store.server.core.quota.QuotaView;
+import dev.store.server.core.records.RecordView;
 import java.util.List;
 
 /** How much namespaces may have. */

@@ -1,14 +1,14 @@
 package dev.store.server.traffic;
 
 import dev.store.api.error.StoreException;
-import dev.store.server.face.Core;
-import dev.store.server.face.Face;
-import dev.store.server.face.Ports;
-import dev.store.server.metrics.Figures;
-import dev.store.server.records.KnownServices;
-import dev.store.server.records.RecordView;
-import dev.store.server.steering.PolicyRule;
-import dev.store.server.steering.PolicyView;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Face;
+import dev.store.server.core.module.Ports;
+import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.RecordView;
+import dev.store.server.core.traffic.PolicyRule;
+import dev.store.server.core.traffic.PolicyView;
 import java.util.List;
 import java.util.concurrent.Executor;
 

@@ -1,7 +1,7 @@
 package dev.store.server.xds;
 
-import dev.store.server.edge.Rule;
-import dev.store.server.edge.ServiceMethods;
+import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.xds.v3.AggregatedDiscoveryServiceGrpc;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;

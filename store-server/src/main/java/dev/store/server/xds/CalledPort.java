@@ -3,7 +3,7 @@ package dev.store.server.xds;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.Port;
-import dev.store.server.records.KnownService;
+import dev.store.server.core.records.KnownService;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;

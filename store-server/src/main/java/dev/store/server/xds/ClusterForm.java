@@ -7,7 +7,7 @@ import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.OutlierPolicy;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.TrafficBreaker;
-import dev.store.server.records.KnownService;
+import dev.store.server.core.records.KnownService;
 import dev.store.server.xds.v3.CircuitBreakers;
 import dev.store.server.xds.v3.Cluster;
 import dev.store.server.xds.v3.Http1ProtocolOptions;

@@ -8,7 +8,7 @@ import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.TrafficSubset;
-import dev.store.server.records.KnownService;
+import dev.store.server.core.records.KnownService;
 import dev.store.server.xds.v3.Address;
 import dev.store.server.xds.v3.ClusterLoadAssignment;
 import dev.store.server.xds.v3.Endpoint;

@@ -1,9 +1,9 @@
 package dev.store.server.xds;
 
 import dev.store.api.v1.InstanceState;
-import dev.store.server.edge.NameLookups;
-import dev.store.server.records.HostAddress;
-import dev.store.server.records.KnownService;
+import dev.store.server.core.grpc.NameLookups;
+import dev.store.server.core.records.HostAddress;
+import dev.store.server.core.records.KnownService;
 import dev.store.server.xds.ResourceName.Place;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;

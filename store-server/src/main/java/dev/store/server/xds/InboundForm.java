@@ -2,7 +2,7 @@ package dev.store.server.xds;
 
 import com.google.protobuf.Any;
 import dev.store.server.settings.Endpoint;
-import dev.store.server.steering.HostPatterns;
+import dev.store.server.core.traffic.HostPatterns;
 import dev.store.server.xds.v3.Address;
 import dev.store.server.xds.v3.Filter;
 import dev.store.server.xds.v3.FilterChain;

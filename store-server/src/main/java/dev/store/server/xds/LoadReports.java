@@ -1,8 +1,8 @@
 package dev.store.server.xds;
 
-import dev.store.server.edge.RequestStream;
-import dev.store.server.edge.Rule;
-import dev.store.server.edge.ServiceMethods;
+import dev.store.server.core.grpc.RequestStream;
+import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.xds.v3.ApiVersion;
 import dev.store.server.xds.v3.ConfigSource;
 import dev.store.server.xds.v3.LoadReportingServiceGrpc;

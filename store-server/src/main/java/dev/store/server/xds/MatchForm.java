@@ -3,7 +3,7 @@ package dev.store.server.xds;
 import dev.store.api.traffic.QueryValues;
 import dev.store.api.v1.TrafficMatch;
 import dev.store.api.v1.TrafficValueMatch;
-import dev.store.server.steering.PolicyNotes;
+import dev.store.server.core.traffic.PolicyNotes;
 import dev.store.server.xds.v3.HeaderMatcher;
 import dev.store.server.xds.v3.QueryParameterMatcher;
 import dev.store.server.xds.v3.RegexMatcher;

@@ -1,7 +1,7 @@
 package dev.store.server.xds;
 
 import dev.store.api.v1.TrafficVersion;
-import dev.store.server.gray.Instance;
+import dev.store.server.core.canary.Instance;
 import dev.store.server.xds.ResourceName.Place;
 import java.util.HashMap;
 import java.util.Map;

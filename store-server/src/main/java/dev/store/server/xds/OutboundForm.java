@@ -4,7 +4,7 @@ import com.google.protobuf.Any;
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.util.Durations;
 import dev.store.server.settings.Endpoint;
-import dev.store.server.steering.HostTable;
+import dev.store.server.core.traffic.HostTable;
 import dev.store.server.xds.v3.Address;
 import dev.store.server.xds.v3.Filter;
 import dev.store.server.xds.v3.FilterChain;

@@ -1,10 +1,10 @@
 package dev.store.server.xds;
 
 import dev.store.api.v1.TrafficVersion;
-import dev.store.server.gray.Instance;
-import dev.store.server.records.KnownService;
-import dev.store.server.records.KnownServices;
-import dev.store.server.steering.TrafficPolicies;
+import dev.store.server.core.canary.Instance;
+import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.traffic.TrafficPolicies;
 import dev.store.server.xds.ResourceName.Place;
 import java.util.Map;
 import java.util.Objects;

@@ -4,7 +4,7 @@ import dev.store.api.v1.TrafficMatch;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRoute;
 import dev.store.api.v1.TrafficVersion;
-import dev.store.server.steering.ProxyRegex;
+import dev.store.server.core.traffic.ProxyRegex;
 import dev.store.server.xds.ResourceName.Place;
 import java.util.HashMap;
 import java.util.HashSet;

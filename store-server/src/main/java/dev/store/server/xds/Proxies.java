@@ -2,9 +2,9 @@ package dev.store.server.xds;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.server.edge.SerialTask;
-import dev.store.server.records.KnownServices;
-import dev.store.server.steering.TrafficPolicies;
+import dev.store.server.core.grpc.SerialTask;
+import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.traffic.TrafficPolicies;
 import dev.store.server.xds.ResourceName.Place;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import com.google.protobuf.Any;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import dev.store.api.v1.TrafficRateLimit;
-import dev.store.server.steering.FlatRoute;
+import dev.store.server.core.traffic.FlatRoute;
 import dev.store.server.xds.v3.ExtensionConfigSource;
 import dev.store.server.xds.v3.FilterConfig;
 import dev.store.server.xds.v3.HttpFilter;

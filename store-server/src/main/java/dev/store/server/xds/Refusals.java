@@ -1,6 +1,6 @@
 package dev.store.server.xds;
 
-import dev.store.server.metrics.Figures;
+import dev.store.server.core.metrics.Figures;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;

@@ -2,7 +2,7 @@ package dev.store.server.xds;
 
 import dev.store.api.Limits;
 import dev.store.server.settings.Endpoint;
-import dev.store.server.steering.FlatRoute;
+import dev.store.server.core.traffic.FlatRoute;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;

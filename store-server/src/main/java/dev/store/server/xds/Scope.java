@@ -2,8 +2,8 @@ package dev.store.server.xds;
 
 import com.google.protobuf.Value;
 import dev.store.raft.Caller;
-import dev.store.server.gray.Instance;
-import dev.store.server.steering.HostTable;
+import dev.store.server.core.canary.Instance;
+import dev.store.server.core.traffic.HostTable;
 import dev.store.server.xds.v3.Node;
 import java.util.Comparator;
 import java.util.List;

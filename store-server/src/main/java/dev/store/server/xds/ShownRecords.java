@@ -2,7 +2,7 @@ package dev.store.server.xds;
 
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
-import dev.store.server.records.Records;
+import dev.store.server.core.records.Records;
 import java.util.concurrent.CompletableFuture;
 
 /** What clients of xDS see comes from the views of records. */

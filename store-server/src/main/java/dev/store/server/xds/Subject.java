@@ -2,7 +2,7 @@ package dev.store.server.xds;
 
 import dev.store.api.v1.Balancing;
 import dev.store.api.v1.TrafficPolicy;
-import dev.store.server.records.KnownService;
+import dev.store.server.core.records.KnownService;
 import org.jspecify.annotations.Nullable;
 
 /**

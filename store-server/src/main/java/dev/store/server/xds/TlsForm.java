@@ -9,7 +9,7 @@ import com.google.protobuf.util.Durations;
 import dev.store.api.v1.Encryption;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.TrafficPolicy;
-import dev.store.server.records.KnownService;
+import dev.store.server.core.records.KnownService;
 import dev.store.server.xds.v3.CertificateProviderPluginInstance;
 import dev.store.server.xds.v3.CertificateValidationContext;
 import dev.store.server.xds.v3.Cluster;

@@ -4,7 +4,7 @@ import com.google.protobuf.Value;
 import dev.store.api.Limits;
 import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.XdsClient;
-import dev.store.server.gray.Instance;
+import dev.store.server.core.canary.Instance;
 import dev.store.server.xds.v3.Node;
 import dev.store.server.xds.v3.SemanticVersion;
 

@@ -1,6 +1,6 @@
 package dev.store.server.xds;
 
-import dev.store.server.edge.Gate;
+import dev.store.server.core.grpc.Gate;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 

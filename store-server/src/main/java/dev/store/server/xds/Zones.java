@@ -2,7 +2,7 @@ package dev.store.server.xds;
 
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.ServicePolicy;
-import dev.store.server.records.KnownService;
+import dev.store.server.core.records.KnownService;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;

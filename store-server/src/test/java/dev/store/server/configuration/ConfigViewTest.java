@@ -10,7 +10,7 @@ import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.ConfigVersionRecord;
-import dev.store.server.records.RecordChange;
+import dev.store.server.core.records.RecordChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

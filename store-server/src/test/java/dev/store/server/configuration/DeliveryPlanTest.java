@@ -8,7 +8,7 @@ import dev.store.api.v1.ConfigGrayRule;
 import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.configuration.DeliveryPlan.Occasion;
-import dev.store.server.gray.Instance;
+import dev.store.server.core.canary.Instance;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -18,7 +18,7 @@ import dev.store.api.v1.TrafficSubset;
 import dev.store.api.v1.TrafficTarget;
 import dev.store.api.v1.TrafficTls;
 import dev.store.api.v1.TrafficValueMatch;
-import dev.store.server.steering.PolicyRule;
+import dev.store.server.core.traffic.PolicyRule;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

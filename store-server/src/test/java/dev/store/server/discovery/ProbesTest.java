@@ -11,7 +11,7 @@ import dev.store.api.v1.HttpCheck;
 import dev.store.api.v1.HttpHeader;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.TcpCheck;
-import dev.store.server.edge.NameLookups;
+import dev.store.server.core.grpc.NameLookups;
 import dev.store.server.settings.AddressRange;
 import dev.store.server.testing.Fuzz;
 import dev.store.server.testing.TestAuthority;

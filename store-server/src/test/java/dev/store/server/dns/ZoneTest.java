@@ -8,7 +8,7 @@ import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.ReportedCheck;
-import dev.store.server.records.Instances;
+import dev.store.server.core.records.Instances;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

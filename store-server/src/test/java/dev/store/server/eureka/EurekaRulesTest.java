@@ -14,7 +14,7 @@ import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.ReportedCheck;
 import dev.store.api.v1.ResolveRequest;
 import dev.store.api.v1.UpdateInstanceRequest;
-import dev.store.server.records.Instances;
+import dev.store.server.core.records.Instances;
 import dev.store.server.testing.OneNode;
 import java.net.URI;
 import java.net.URLEncoder;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.store.api.client.StoreClient;
 import dev.store.api.configuration.ConfigFormat;
 import dev.store.api.configuration.Draft;
-import dev.store.server.edge.AnswerMemory;
+import dev.store.server.core.grpc.AnswerMemory;
 import dev.store.server.testing.TestCluster;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -11,7 +11,7 @@ import dev.store.api.v1.KeyValue;
 import dev.store.api.v1.WatchResponse;
 import dev.store.raft.watch.EncodedList;
 import dev.store.raft.watch.WatchOutput;
-import dev.store.server.watch.WatchFrame;
+import dev.store.server.core.watch.WatchFrame;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import java.io.ByteArrayOutputStream;

@@ -7,7 +7,7 @@ import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.LockQueue;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.LockWaiterRecord;
-import dev.store.server.records.RecordChange;
+import dev.store.server.core.records.RecordChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

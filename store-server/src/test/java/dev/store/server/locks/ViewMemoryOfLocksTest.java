@@ -9,8 +9,8 @@ import dev.store.raft.keyspace.LockQueue;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.LockWaiterRecord;
-import dev.store.server.records.RecordChange;
-import dev.store.server.records.RecordView;
+import dev.store.server.core.records.RecordChange;
+import dev.store.server.core.records.RecordView;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

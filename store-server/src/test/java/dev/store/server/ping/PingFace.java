@@ -1,11 +1,11 @@
 package dev.store.server.ping;
 
 import com.google.protobuf.StringValue;
-import dev.store.server.edge.Rule;
-import dev.store.server.edge.ServiceMethods;
-import dev.store.server.face.Core;
-import dev.store.server.face.Face;
-import dev.store.server.face.Ports;
+import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Face;
+import dev.store.server.core.module.Ports;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
 import io.grpc.protobuf.ProtoUtils;

@@ -32,7 +32,7 @@ import dev.store.api.v1.PutRequest;
 import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.RenewLockRequest;
 import dev.store.api.v1.SetAccessModeRequest;
-import dev.store.server.http.Calls;
+import dev.store.server.core.http.Calls;
 import dev.store.server.testing.OneNode;
 import dev.store.server.testing.TestRights;
 import io.grpc.Channel;

@@ -3,7 +3,7 @@ package dev.store.server.rights;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.TextFormat;
-import dev.store.server.edge.Gate;
+import dev.store.server.core.grpc.Gate;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestRights;
 import io.grpc.CallOptions;

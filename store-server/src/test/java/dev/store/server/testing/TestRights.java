@@ -19,7 +19,7 @@ import dev.store.raft.v1.AccessUserRecord;
 import dev.store.raft.v1.Area;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
-import dev.store.server.edge.Gate;
+import dev.store.server.core.grpc.Gate;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;

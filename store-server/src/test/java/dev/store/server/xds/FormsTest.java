@@ -14,7 +14,7 @@ import dev.store.api.v1.Port;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRateLimit;
-import dev.store.server.records.KnownService;
+import dev.store.server.core.records.KnownService;
 import dev.store.server.xds.v3.ClusterLoadAssignment;
 import dev.store.server.xds.v3.LocalityLbEndpoints;
 import dev.store.server.xds.v3.Node;

@@ -4,10 +4,10 @@ import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
-import dev.store.server.http.Calls;
-import dev.store.server.http.Guest;
-import dev.store.server.http.HttpErrors;
-import dev.store.server.http.Routes;
+import dev.store.server.core.http.Calls;
+import dev.store.server.core.http.Guest;
+import dev.store.server.core.http.HttpErrors;
+import dev.store.server.core.http.Routes;
 
 /** The routes of etcd's JSON gateway. */
 public final class EtcdJson implements Guest {

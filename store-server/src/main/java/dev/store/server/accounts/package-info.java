@@ -1,5 +1,0 @@
-/** Users, roles, tokens and logins: what is stored of them, and how it is changed, for all interfaces that deal with them. */
-@NullMarked
-package dev.store.server.accounts;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,100 @@
+package dev.store.server.core.access;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import dev.store.raft.Caller;
+import dev.store.raft.keyspace.KeyRecord;
+import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.keyspace.RecordKey;
+import dev.store.raft.keyspace.RecordKind;
+import dev.store.raft.v1.Command;
+import dev.store.server.core.records.RecordCommand;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes of users, roles and tokens, as they follow from how these were at one moment. They take effect together, and only if each
+ * record that was looked at by its name is still the same.
+ */
+public final class AccountDraft extends AccountView {
+    private final RecordCommand command;
+    private final String principal;
+    private final Set<ByteString> seen = new HashSet<>();
+    private boolean changes;
+    private @Nullable ByteString shown;
+
+    AccountDraft(KeyspaceView view, Caller caller) {
+        super(view);
+        this.principal = caller.principal();
+        // They lie in one place, whatever the call is about.
+        this.command = RecordCommand.by(caller.in("").with(null));
+    }
+
+    @Override
+    @Nullable
+    KeyRecord find(ByteString key) {
+        KeyRecord found = super.find(key);
+        if (seen.add(key)) {
+            command.whenModifiedAt(key, found == null ? 0 : found.modRevision());
+        }
+        return found;
+    }
+
+    /** Who makes the changes. */
+    String principal() {
+        return principal;
+    }
+
+    /** Puts a record. */
+    public void put(RecordKind kind, String name, MessageLite content) {
+        put(RecordKey.of(kind, name), content);
+    }
+
+    void put(ByteString key, MessageLite content) {
+        command.put(key, content);
+        changes = true;
+    }
+
+    /** Deletes a record. */
+    public void delete(RecordKind kind, String name) {
+        delete(RecordKey.of(kind, name));
+    }
+
+    void delete(ByteString key) {
+        command.delete(key);
+        changes = true;
+    }
+
+    /** Ends all logins of a user. */
+    void endLogins(String user) {
+        command.deleteAll(RecordKey.of(RecordKind.LOGIN, user));
+        changes = true;
+    }
+
+    /** Demands that nothing of a kind has been put since. */
+    void demandNoNew(RecordKind kind) {
+        command.whenNonePutAfter(RecordKey.of(kind), revision());
+    }
+
+    /** Has the answer show a record as it is then. */
+    public void show(RecordKind kind, String name) {
+        shown = RecordKey.of(kind, name);
+    }
+
+    @Nullable
+    ByteString shown() {
+        return shown;
+    }
+
+    boolean hasChanges() {
+        return changes;
+    }
+
+    Command command() {
+        if (shown != null) {
+            command.thenRead(shown);
+        }
+        return command.build();
+    }
+}

@@ -1,0 +1,159 @@
+package dev.store.server.core.access;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.KeyValue;
+import dev.store.api.v1.ReadOptions;
+import dev.store.api.v1.TxnResult;
+import dev.store.raft.Caller;
+import dev.store.raft.Replica;
+import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.raft.keyspace.KeyRecord;
+import dev.store.raft.v1.Command;
+import dev.store.raft.v1.CommandResult;
+import dev.store.server.core.grpc.Reads;
+import dev.store.server.core.records.RecordCommand;
+import dev.store.server.core.records.Records;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The way to users, roles, tokens and logins, which are records like others. One for a node. */
+public final class Accounts {
+    /** Only changes of the same user or role get in each other's way. */
+    private static final int ATTEMPTS = 20;
+
+    /** How often it is looked whether all members know users, and how long after one another. */
+    private static final int LOOKS = 16;
+
+    private static final Executor LATER = CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS);
+
+    private static final Caller JOB = Caller.job("access");
+
+    private final Replica replica;
+    private final Reads reads;
+    private final Records records;
+    private final Passwords passwords = new Passwords();
+    private final Logins logins;
+    private final SharedLogins sharedLogins;
+    private final LoginRenewal renewal;
+
+    public Accounts(Replica replica, Reads reads, Records records) {
+        this.replica = replica;
+        this.reads = reads;
+        this.records = records;
+        this.logins = new Logins(this, replica);
+        this.sharedLogins = new SharedLogins(logins, replica, System::currentTimeMillis);
+        this.renewal = new LoginRenewal(this, replica, System::currentTimeMillis);
+    }
+
+    /** Checks passwords. */
+    public Passwords passwords() {
+        return passwords;
+    }
+
+    /** Exchanges passwords for tokens. */
+    public Logins logins() {
+        return logins;
+    }
+
+    /** Exchanges the passwords of etcd's clients for tokens. */
+    public SharedLogins sharedLogins() {
+        return sharedLogins;
+    }
+
+    /** Keeps those tokens valid while they are in use. */
+    public LoginRenewal renewal() {
+        return renewal;
+    }
+
+    /** Answers from users, roles and tokens as all members know them. */
+    public <T> CompletableFuture<T> read(Function<AccountView, T> read) {
+        return reads.large(ReadOptions.getDefaultInstance(), view -> read.apply(new AccountView(view)));
+    }
+
+    /**
+     * Changes something for a caller, whose rights are held against it. If somebody else comes between, it is thought out anew.
+     *
+     * @param plan says what is to be changed, or fails; may be asked several times
+     */
+    public CompletableFuture<Changed> change(Caller caller, Consumer<AccountDraft> plan) {
+        return attempt(caller, plan, ATTEMPTS);
+    }
+
+    private CompletableFuture<Changed> attempt(Caller caller, Consumer<AccountDraft> plan, int left) {
+        Steps steps = new Steps();
+        return reads.large(ReadOptions.getDefaultInstance(), view -> {
+                    AccountDraft draft = new AccountDraft(view, caller);
+                    plan.accept(draft);
+                    return new Planned(draft.command(), draft.hasChanges() ? null : unchanged(draft));
+                })
+                .thenCompose(steps.then(planned -> planned.known == null
+                        ? demandLevel(LOOKS).thenCompose(steps.then(known -> records.commit(planned.command)))
+                        : CompletableFuture.completedFuture(planned.known)))
+                .thenCompose(steps.then(result -> {
+                    TxnResult txn = result.getTxn();
+                    if (txn.getSucceeded()) {
+                        return CompletableFuture.completedFuture(new Changed(result.getRevision(), shown(txn)));
+                    }
+                    if (left == 0) {
+                        throw new StoreException(
+                                ErrorCode.OVERLOADED,
+                                "others change the same user, role or token all the time (expected: a moment without; try"
+                                        + " again)");
+                    }
+                    return attempt(caller, plan, left - 1);
+                }));
+    }
+
+    /**
+     * What follows from a draft.
+     *
+     * @param known the result if there is nothing to change
+     */
+    private record Planned(Command command, @Nullable CommandResult known) {}
+
+    /** What a command would have answered that changes nothing. */
+    private static CommandResult unchanged(AccountDraft draft) {
+        CommandResult.Builder result = CommandResult.newBuilder().setRevision(draft.revision());
+        TxnResult.Builder txn = result.getTxnBuilder().setSucceeded(true);
+        ByteString key = draft.shown();
+        KeyRecord found = key == null ? null : draft.find(key);
+        if (key != null && found != null) {
+            txn.addResultsBuilder().getRangeBuilder().addEntries(found.toKeyValue(key, true));
+        }
+        return result.build();
+    }
+
+    private static @Nullable KeyValue shown(TxnResult txn) {
+        if (txn.getResultsCount() == 0) {
+            return null;
+        }
+        List<KeyValue> entries =
+                txn.getResults(txn.getResultsCount() - 1).getRange().getEntriesList();
+        return entries.isEmpty() ? null : entries.get(0);
+    }
+
+    /**
+     * Members of an older version would not hold anybody against rights, so there is nobody to be stored before. In a cluster that
+     * was just started it takes a moment until all are known to be new enough.
+     */
+    private CompletableFuture<?> demandLevel(int looks) {
+        if (replica.featureLevel() >= FeatureLevel.ACCESS) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (looks == 0) {
+            throw new StoreException(
+                    ErrorCode.NOT_READY,
+                    "some members do not know users and rights (expected: all of them with this version; see \"store"
+                            + " status\")");
+        }
+        // What all members know counts from the next entry of the log on; in a cluster that rests there is none.
+        return records.commit(RecordCommand.by(JOB).build()).thenComposeAsync(done -> demandLevel(looks - 1), LATER);
+    }
+}

@@ -1,0 +1,80 @@
+package dev.store.server.core.access;
+
+import dev.store.api.Limits;
+import dev.store.raft.access.Credential;
+import dev.store.raft.v1.AccessLoginRecord;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.Collectors;
+
+/**
+ * Chooses the logins of a user that make room for a new one. A job that logs in for each command and never logs out reaches a limit
+ * within seconds. Logins are therefore counted by origin (interface and address): the job evicts its own abandoned logins, and not those
+ * of a person elsewhere, of a busy client beside it, or of a fleet of clients on other hosts.
+ */
+final class LoginEviction {
+    /** Keeps the transaction of a login small. Later logins delete the rest. */
+    private static final int MAX_EXPIRED = 100;
+
+    private LoginEviction() {}
+
+    /**
+     * The most logins that a user may have. Fleets get at most half of the cluster's logins, so that the other users can still log in.
+     *
+     * @param clusterLogins the logins of all users
+     */
+    static int userLimit(int clusterLogins) {
+        return clusterLogins < Limits.LOGINS / 2 ? Limits.LOGINS_PER_FLEET : Limits.LOGINS_PER_USER;
+    }
+
+    /**
+     * The ids of expired logins, and of the live login that must go if a limit is reached.
+     *
+     * @param origin of the new login
+     * @param lastUsedMs when a login was last used, by its id; 0 if that is not known
+     */
+    static List<Long> choose(
+            List<Stored<AccessLoginRecord>> logins,
+            String origin,
+            int userLimit,
+            LongUnaryOperator lastUsedMs,
+            long nowMs) {
+        List<Long> evicted = new ArrayList<>();
+        List<Stored<AccessLoginRecord>> live = new ArrayList<>();
+        for (Stored<AccessLoginRecord> login : logins) {
+            if (login.content().getExpiresAtMs() > nowMs) {
+                live.add(login);
+            } else if (evicted.size() < MAX_EXPIRED) {
+                evicted.add(id(login));
+            }
+        }
+        List<Stored<AccessLoginRecord>> own = live.stream()
+                .filter(login -> login.content().getOrigin().equals(origin))
+                .toList();
+        if (own.size() >= Limits.LOGINS_PER_USER && !SharedLogins.isShared(origin)) {
+            evicted.add(victim(own, lastUsedMs));
+        } else if (live.size() >= userLimit) {
+            evicted.add(victim(live, lastUsedMs));
+        }
+        return evicted;
+    }
+
+    /** The least recently used login of the origin that has the most. */
+    private static long victim(List<Stored<AccessLoginRecord>> logins, LongUnaryOperator lastUsedMs) {
+        Map<String, Long> perOrigin = logins.stream()
+                .collect(Collectors.groupingBy(login -> login.content().getOrigin(), Collectors.counting()));
+        return id(Collections.min(
+                logins,
+                Comparator.<Stored<AccessLoginRecord>>comparingLong(
+                                login -> -perOrigin.getOrDefault(login.content().getOrigin(), 0L))
+                        .thenComparingLong(login -> Math.max(login.createdAtMs(), lastUsedMs.applyAsLong(id(login))))));
+    }
+
+    private static long id(Stored<AccessLoginRecord> login) {
+        return Credential.id(login.content().getHash());
+    }
+}

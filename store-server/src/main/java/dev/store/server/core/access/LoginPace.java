@@ -1,0 +1,98 @@
+package dev.store.server.core.access;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/**
+ * Slows down who tries passwords: after some wrong ones in a row the next try of the same user from the same address must wait, for
+ * longer each time up to some seconds. Nobody is locked out for ever, and nobody by what others do elsewhere.
+ */
+final class LoginPace {
+    private static final int MOST = 10_000;
+    private static final int FREE = 3;
+    private static final long FIRST_MS = 250;
+    private static final long LONGEST_MS = 8_000;
+
+    /** Then what was wrong before is forgotten. */
+    private static final long MEMORY_NANOS = Duration.ofMinutes(10).toNanos();
+
+    private final LongSupplier nanos;
+
+    /** Guarded by itself. */
+    private final Map<Who, Tries> all = new LinkedHashMap<>(16, 0.75f, true) {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<Who, Tries> eldest) {
+            return size() > MOST;
+        }
+    };
+
+    private record Who(String user, String address) {}
+
+    /**
+     * What somebody has tried.
+     *
+     * @param wrong passwords in a row
+     * @param atNanos when the last one was
+     */
+    private record Tries(int wrong, long atNanos) {
+        long waitNanos() {
+            if (wrong < FREE) {
+                return 0;
+            }
+            long ms = Math.min(LONGEST_MS, FIRST_MS << Math.min(wrong - FREE, 16));
+            return Duration.ofMillis(ms).toNanos();
+        }
+    }
+
+    LoginPace(LongSupplier nanos) {
+        this.nanos = nanos;
+    }
+
+    /**
+     * Somebody tries a password, which counts as wrong until it is known to be right: else many could be tried at the same time.
+     * Fails with {@code LOGIN_SLOWED} if that is too early.
+     */
+    void begin(String user, String address) {
+        long now = nanos.getAsLong();
+        Who who = new Who(user, address);
+        synchronized (all) {
+            Tries before = all.get(who);
+            if (before == null || now - before.atNanos > MEMORY_NANOS) {
+                return;
+            }
+            long wait = before.atNanos + before.waitNanos() - now;
+            if (wait > 0) {
+                long ms = Duration.ofNanos(wait).toMillis() + 1;
+                throw new StoreException(
+                        ErrorCode.LOGIN_SLOWED,
+                        "too many wrong passwords in a row (expected: the next try in " + ms + " ms)",
+                        Map.of("retry_after_ms", Long.toString(ms)),
+                        null);
+            }
+            if (before.waitNanos() > 0) {
+                all.put(who, new Tries(before.wrong, now));
+            }
+        }
+    }
+
+    void wrong(String user, String address) {
+        long now = nanos.getAsLong();
+        synchronized (all) {
+            Tries before = all.get(new Who(user, address));
+            int wrong = before == null || now - before.atNanos > MEMORY_NANOS ? 0 : before.wrong;
+            all.put(new Who(user, address), new Tries(wrong + 1, now));
+        }
+    }
+
+    void right(String user, String address) {
+        synchronized (all) {
+            all.remove(new Who(user, address));
+        }
+    }
+}

@@ -1,0 +1,168 @@
+package dev.store.server.core.access;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.raft.Caller;
+import dev.store.raft.Replica;
+import dev.store.raft.access.Credential;
+import dev.store.raft.access.Credentials;
+import dev.store.raft.keyspace.RecordKey;
+import dev.store.raft.keyspace.RecordKind;
+import dev.store.raft.v1.AccessLoginRecord;
+import dev.store.raft.v1.AccessUserRecord;
+import dev.store.server.core.grpc.Gate;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Exchanges passwords for tokens that expire. */
+public final class Logins {
+    /** How long a login lives whose caller does not say. */
+    public static final Duration DEFAULT_LIFE = Duration.ofHours(12);
+
+    /** Nobody needs a right to log in, so the member writes it down. */
+    static final Caller JOB = Caller.job("login");
+
+    private final Accounts accounts;
+    private final Replica replica;
+    private final LoginPace pace = new LoginPace(System::nanoTime);
+
+    /**
+     * A token, shown once.
+     *
+     * @param revision from which on it counts
+     */
+    public record Login(long revision, String token, long expiresAtMs) {
+        /** The text is not shown to who prints this. */
+        @Override
+        public String toString() {
+            return "Login[" + expiresAtMs + "]";
+        }
+    }
+
+    Logins(Accounts accounts, Replica replica) {
+        this.accounts = accounts;
+        this.replica = replica;
+    }
+
+    /**
+     * Logs a user in.
+     *
+     * @param caller who wants to be known as that user
+     * @param life how long the token is to live; zero means {@link #DEFAULT_LIFE}
+     */
+    public CompletableFuture<Login> login(Caller caller, String user, String password, Duration life) {
+        try {
+            return checked(caller, user, password, life);
+        } catch (StoreException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /**
+     * Gives a user who knows the present password another one, and ends all its logins.
+     *
+     * @param caller who says to be that user
+     */
+    public CompletableFuture<Changed> changePassword(Caller caller, String user, String password, String next) {
+        String acceptable = AccountRules.password(next);
+        return proved(caller.address(), user, password)
+                .thenCompose(stored -> accounts.passwords().hash(acceptable).thenCompose(hash -> {
+                    UserChange change = new UserChange(user, false, hash, List.of(), List.of());
+                    return accounts.change(JOB, draft -> {
+                        demandUnchanged(draft, user, stored);
+                        change.accept(draft);
+                    });
+                }));
+    }
+
+    private CompletableFuture<Login> checked(Caller caller, String user, String password, Duration life) {
+        long lifeMs = (life.isZero()
+                        ? DEFAULT_LIFE
+                        : AccountRules.life(life.toMillis(), Limits.LOGIN_TTL_MIN, Limits.LOGIN_TTL_MAX))
+                .toMillis();
+        String origin = caller.via() + " " + caller.address();
+        return proved(caller.address(), user, password).thenCompose(stored -> record(user, stored, lifeMs, origin));
+    }
+
+    /** Gives the hash of the password, if it is the right one. */
+    CompletableFuture<String> proved(String address, String user, String password) {
+        if (user.length() > Limits.USER_NAME_CHARACTERS || password.length() > Limits.PASSWORD_BYTES_MAX) {
+            // Nobody has them; and what is remembered of who tries must be small.
+            throw wrong();
+        }
+        pace.begin(user, address);
+        Steps steps = new Steps();
+        return accounts.read(view -> passwordHash(view, user)).thenCompose(stored -> accounts.passwords()
+                .isRight(user, password, stored)
+                .thenCompose(steps.then(right -> {
+                    if (!right) {
+                        pace.wrong(user, address);
+                        throw wrong();
+                    }
+                    pace.right(user, address);
+                    return CompletableFuture.completedFuture(stored);
+                })));
+    }
+
+    /** Ends the login that a caller has proved itself with; nothing happens if it came by something else. */
+    public CompletableFuture<Changed> logout(Caller caller) {
+        return accounts.change(JOB, draft -> {
+            if (caller.credential() != 0 && draft.user(caller.principal()) != null) {
+                draft.delete(key(caller.principal(), caller.credential()));
+            }
+        });
+    }
+
+    CompletableFuture<Login> record(String user, String stored, long lifeMs, String origin) {
+        String token = Secret.ofLogin();
+        Credential credential = new Credential(user, Gate.hash(token), System.currentTimeMillis() + lifeMs);
+        return accounts.change(JOB, draft -> {
+                    demandUnchanged(draft, user, stored);
+                    makeRoom(draft, user, origin);
+                    draft.put(
+                            key(user, credential.id()),
+                            AccessLoginRecord.newBuilder()
+                                    .setHash(credential.hash())
+                                    .setOrigin(origin)
+                                    .setExpiresAtMs(credential.expiresAtMs())
+                                    .build());
+                })
+                .thenApply(changed -> new Login(changed.revision(), token, credential.expiresAtMs()));
+    }
+
+    private void makeRoom(AccountDraft draft, String user, String origin) {
+        Credentials credentials = replica.access().credentials();
+        int limit = LoginEviction.userLimit(credentials.size());
+        List<Long> evicted = LoginEviction.choose(
+                draft.logins(user), origin, limit, credentials::lastUsedMs, System.currentTimeMillis());
+        if (evicted.isEmpty() && credentials.size() >= Limits.LOGINS + Limits.TOKENS) {
+            throw new StoreException(
+                    ErrorCode.OVERLOADED,
+                    "logins: " + Limits.LOGINS + " live (expected: fewer; log out, or wait until some expire)");
+        }
+        evicted.forEach(id -> draft.delete(key(user, id)));
+    }
+
+    private static void demandUnchanged(AccountDraft draft, String user, String stored) {
+        if (!passwordHash(draft, user).equals(stored)) {
+            throw wrong();
+        }
+    }
+
+    static ByteString key(String user, long credential) {
+        return RecordKey.numbered(RecordKey.of(RecordKind.LOGIN, user), credential);
+    }
+
+    private static String passwordHash(AccountView view, String user) {
+        Stored<AccessUserRecord> found = view.user(user);
+        return found == null ? "" : found.content().getPasswordHash();
+    }
+
+    private static StoreException wrong() {
+        return new StoreException(
+                ErrorCode.UNAUTHENTICATED, "user or password: wrong (expected: a user with a password, and that one)");
+    }
+}

@@ -1,0 +1,19 @@
+package dev.store.server.core.access;
+
+import dev.store.api.v1.AccessMode;
+import dev.store.raft.keyspace.RecordKey;
+import dev.store.raft.keyspace.RecordKind;
+import dev.store.raft.v1.AccessModeRecord;
+import java.util.function.Consumer;
+
+/** Has rights enforced, observed, or neither. Members refuse it if nobody could change it back. */
+public record ModeChange(AccessMode mode) implements Consumer<AccountDraft> {
+    @Override
+    public void accept(AccountDraft draft) {
+        if (draft.mode().getMode() != mode) {
+            draft.put(
+                    RecordKey.of(RecordKind.ACCESS_MODE),
+                    AccessModeRecord.newBuilder().setMode(mode).build());
+        }
+    }
+}

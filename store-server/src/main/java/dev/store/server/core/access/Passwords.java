@@ -1,0 +1,85 @@
+package dev.store.server.core.access;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Hashes passwords and checks them, which is slow on purpose: in threads of its own, at most two at a time and never on all
+ * processors, so that neither memory nor the work of others suffers.
+ */
+public final class Passwords {
+    private static final int AT_ONCE =
+            Math.min(2, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+
+    /** They are through within some seconds. */
+    private static final int QUEUE = 100;
+
+    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
+            AT_ONCE,
+            AT_ONCE,
+            10,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(QUEUE),
+            new DefaultThreadFactory("store-password", true, Thread.MIN_PRIORITY));
+
+    private final RecentPasswords recent = new RecentPasswords();
+
+    /** The checks that are queued or running. A fleet that starts at once would otherwise overflow the queue with equal ones. */
+    private final Map<Attempt, CompletableFuture<Boolean>> inFlight = new ConcurrentHashMap<>();
+
+    /** Includes the user, so that sharing a check does not reveal which users have no password hash. */
+    private record Attempt(String user, String stored, ByteString passwordDigest) {}
+
+    Passwords() {
+        threads.allowCoreThreadTimeOut(true);
+    }
+
+    /** The form in which a password is stored. */
+    public CompletableFuture<String> hash(String password) {
+        return submit(() -> PasswordHash.of(password).text());
+    }
+
+    /**
+     * Whether a password is right.
+     *
+     * @param stored empty if there is none: that takes as long, so that nobody learns who exists
+     */
+    public CompletableFuture<Boolean> isRight(String user, String password, String stored) {
+        if (!stored.isEmpty() && recent.contains(stored, password)) {
+            return CompletableFuture.completedFuture(true);
+        }
+        Attempt attempt = new Attempt(user, stored, ByteString.copyFrom(recent.hash(password)));
+        CompletableFuture<Boolean> check = inFlight.computeIfAbsent(attempt, absent -> check(password, stored));
+        return check.whenComplete((right, failure) -> inFlight.remove(attempt, check));
+    }
+
+    private CompletableFuture<Boolean> check(String password, String stored) {
+        return submit(() -> {
+            PasswordHash hash = stored.isEmpty() ? PasswordHash.ofNobody() : PasswordHash.parse(stored);
+            boolean right = hash.isOf(password);
+            if (right) {
+                recent.add(stored, password);
+            }
+            return right;
+        });
+    }
+
+    private <T> CompletableFuture<T> submit(Supplier<T> work) {
+        try {
+            return CompletableFuture.supplyAsync(work, threads);
+        } catch (RejectedExecutionException e) {
+            throw new StoreException(
+                    ErrorCode.OVERLOADED, "passwords to be checked: " + QUEUE + " wait (expected: fewer; try again)");
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package dev.store.server.core.access;
+
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Passwords that were right lately, as a fast hash with a key that only this process knows and nobody stores. A fleet of services
+ * that logs in again and again costs no more than its first login; whoever guesses pays in full each time.
+ */
+final class RecentPasswords {
+    private static final int MOST = 1_000;
+    private static final String MAC = "HmacSHA256";
+
+    private final SecretKeySpec key;
+
+    /** By the slow hash, which changes with the password. Guarded by itself. */
+    private final Map<String, byte[]> known = new LinkedHashMap<>(16, 0.75f, true) {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, byte[]> eldest) {
+            return size() > MOST;
+        }
+    };
+
+    RecentPasswords() {
+        byte[] random = new byte[32];
+        new SecureRandom().nextBytes(random);
+        key = new SecretKeySpec(random, MAC);
+    }
+
+    void add(String stored, String password) {
+        byte[] hash = hash(password);
+        synchronized (known) {
+            known.put(stored, hash);
+        }
+    }
+
+    boolean contains(String stored, String password) {
+        byte[] found;
+        synchronized (known) {
+            found = known.get(stored);
+        }
+        return found != null && MessageDigest.isEqual(found, hash(password));
+    }
+
+    byte[] hash(String password) {
+        try {
+            Mac mac = Mac.getInstance(MAC);
+            mac.init(key);
+            return mac.doFinal(password.getBytes(StandardCharsets.UTF_8));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("each JDK has " + MAC, e);
+        }
+    }
+}

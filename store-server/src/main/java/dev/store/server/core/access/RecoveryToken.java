@@ -1,0 +1,49 @@
+package dev.store.server.core.access;
+
+import dev.store.raft.access.BuiltInRoles;
+import dev.store.raft.keyspace.RecordKind;
+import dev.store.raft.v1.AccessTokenRecord;
+import dev.store.server.core.grpc.Gate;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * A short-lived administrator token for the owner of a member's data directory. No client can create a token of its name, which has a
+ * colon. It replaces the member's previous one and is exempt from the limit on tokens, so nothing can block a recovery.
+ */
+public final class RecoveryToken implements Consumer<AccountDraft> {
+    /** How long it is valid. */
+    public static final Duration LIFETIME = Duration.ofHours(1);
+
+    private final String name;
+    private final String secret = Secret.ofService();
+
+    public RecoveryToken(String member) {
+        this.name = "recovery:" + member;
+    }
+
+    /** Its name in the list of tokens. */
+    public String name() {
+        return name;
+    }
+
+    /** The token itself; only its hash is stored. */
+    public String secret() {
+        return secret;
+    }
+
+    @Override
+    public void accept(AccountDraft draft) {
+        // Reading makes the write conditional, so that an attempt which timed out cannot overwrite a later one.
+        var unused = draft.token(name);
+        draft.put(
+                RecordKind.TOKEN,
+                name,
+                AccessTokenRecord.newBuilder()
+                        .setHash(Gate.hash(secret))
+                        .addRoles(BuiltInRoles.ADMINISTRATOR)
+                        .setExpiresAtMs(System.currentTimeMillis() + LIFETIME.toMillis())
+                        .setCreatedBy(draft.principal())
+                        .build());
+    }
+}

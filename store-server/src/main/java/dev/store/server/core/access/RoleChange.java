@@ -1,0 +1,82 @@
+package dev.store.server.core.access;
+
+import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.text.PrintableText;
+import dev.store.api.v1.Grant;
+import dev.store.raft.access.BuiltInRoles;
+import dev.store.raft.keyspace.RecordKind;
+import dev.store.raft.v1.AccessRoleRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/**
+ * A role as it is to be.
+ *
+ * @param name whose
+ * @param create whether there must be none of that name; else there must be one
+ * @param grants makes the new grants of those that it has
+ */
+public record RoleChange(String name, boolean create, UnaryOperator<List<Grant>> grants)
+        implements Consumer<AccountDraft> {
+
+    public RoleChange {
+        AccountRules.name("role", name);
+        if (BuiltInRoles.all().containsKey(name)) {
+            throw builtIn(name);
+        }
+    }
+
+    /** Adds some grants and takes others away, each exactly as it was given. */
+    public static RoleChange of(String name, boolean create, List<Grant> add, List<Grant> remove) {
+        return new RoleChange(name, create, before -> {
+            List<Grant> after = new ArrayList<>(before);
+            for (Grant grant : remove) {
+                if (!after.remove(grant)) {
+                    throw AccountRules.invalid(
+                            "remove_grants", "one that the role does not have", "grants exactly as they were given");
+                }
+            }
+            for (Grant grant : add) {
+                if (!after.contains(grant)) {
+                    after.add(grant);
+                }
+            }
+            return after;
+        });
+    }
+
+    @Override
+    public void accept(AccountDraft draft) {
+        Stored<AccessRoleRecord> found = draft.role(name);
+        if (create && found != null) {
+            throw AccountRules.roleExists(name);
+        }
+        if (!create && found == null) {
+            throw AccountRules.noRole(name);
+        }
+        if (create) {
+            AccountRules.demandFew("roles", draft.roles().size() + 1, Limits.ROLES);
+        }
+        AccessRoleRecord before = found == null ? AccessRoleRecord.getDefaultInstance() : found.content();
+        AccessRoleRecord after = AccessRoleRecord.newBuilder()
+                .addAllGrants(grants.apply(before.getGrantsList()))
+                .build();
+        after.getGrantsList().forEach(AccountRules::grant);
+        AccountRules.demandFew("grants of a role", after.getGrantsCount(), Limits.GRANTS_PER_ROLE);
+        AccountRules.demandFew("bytes of a role", after.getSerializedSize(), Limits.ROLE_BYTES);
+        if (found == null || !after.equals(before)) {
+            draft.put(RecordKind.ROLE, name, after);
+        }
+        draft.show(RecordKind.ROLE, name);
+    }
+
+    static StoreException builtIn(String name) {
+        return new StoreException(
+                ErrorCode.ROLE_EXISTS,
+                "role: " + PrintableText.of(name) + " is built in and cannot be changed (expected: another name)");
+    }
+}

@@ -1,0 +1,94 @@
+package dev.store.server.core.access;
+
+import dev.store.raft.Caller;
+import dev.store.raft.access.BuiltInRoles;
+import dev.store.raft.keyspace.RecordKind;
+import dev.store.raft.v1.AccessTokenRecord;
+import dev.store.raft.v1.AccessUserRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Deletes a role, after it was taken from everybody who has it: a role that is made later under its name is given to nobody by
+ * that.
+ */
+public final class RoleDeletion {
+    /** Together they are far smaller than an entry of the log may be. */
+    private static final int AT_ONCE = 200;
+
+    private final Accounts accounts;
+    private final Caller caller;
+    private final String role;
+
+    public RoleDeletion(Accounts accounts, Caller caller, String role) {
+        this.accounts = accounts;
+        this.caller = caller;
+        this.role = role;
+    }
+
+    /** Does it. */
+    public CompletableFuture<Changed> run() {
+        if (BuiltInRoles.all().containsKey(role)) {
+            throw RoleChange.builtIn(role);
+        }
+        return accounts.change(caller, this::step)
+                .thenCompose(changed -> changed.shown() == null ? CompletableFuture.completedFuture(changed) : run());
+    }
+
+    /** Shows the role if it is still there afterwards. */
+    private void step(AccountDraft draft) {
+        if (draft.role(role) == null) {
+            throw AccountRules.noRole(role);
+        }
+        List<Runnable> takeAway = new ArrayList<>();
+        for (Stored<AccessUserRecord> user : draft.users()) {
+            if (user.content().getRolesList().contains(role)) {
+                takeAway.add(() -> takeFromUser(draft, user.name()));
+            }
+        }
+        for (Stored<AccessTokenRecord> token : draft.tokens()) {
+            if (token.content().getRolesList().contains(role)) {
+                takeAway.add(() -> takeFromToken(draft, token.name()));
+            }
+        }
+        takeAway.stream().limit(AT_ONCE).forEach(Runnable::run);
+        if (takeAway.size() > AT_ONCE) {
+            draft.show(RecordKind.ROLE, role);
+            return;
+        }
+        draft.demandNoNew(RecordKind.USER);
+        draft.demandNoNew(RecordKind.TOKEN);
+        draft.delete(RecordKind.ROLE, role);
+    }
+
+    private void takeFromUser(AccountDraft draft, String name) {
+        Stored<AccessUserRecord> user = draft.user(name);
+        if (user != null) {
+            draft.put(
+                    RecordKind.USER,
+                    name,
+                    user.content().toBuilder()
+                            .clearRoles()
+                            .addAllRoles(without(user.content().getRolesList()))
+                            .build());
+        }
+    }
+
+    private void takeFromToken(AccountDraft draft, String name) {
+        Stored<AccessTokenRecord> token = draft.token(name);
+        if (token != null) {
+            draft.put(
+                    RecordKind.TOKEN,
+                    name,
+                    token.content().toBuilder()
+                            .clearRoles()
+                            .addAllRoles(without(token.content().getRolesList()))
+                            .build());
+        }
+    }
+
+    private List<String> without(List<String> roles) {
+        return roles.stream().filter(other -> !other.equals(role)).toList();
+    }
+}

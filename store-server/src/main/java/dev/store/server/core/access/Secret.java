@@ -1,0 +1,28 @@
+package dev.store.server.core.access;
+
+import java.security.SecureRandom;
+import java.util.Base64;
+
+/** Makes tokens: 256 random bits, after some letters by which people and scanners of source code know them. */
+public final class Secret {
+    private static final int BYTES = 32;
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private Secret() {}
+
+    /** The token of a login. */
+    static String ofLogin() {
+        return of("sto_");
+    }
+
+    /** The token of a service. */
+    public static String ofService() {
+        return of("stt_");
+    }
+
+    private static String of(String prefix) {
+        byte[] bits = new byte[BYTES];
+        RANDOM.nextBytes(bits);
+        return prefix + Base64.getUrlEncoder().withoutPadding().encodeToString(bits);
+    }
+}

@@ -1,0 +1,39 @@
+package dev.store.server.core.access;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
+import dev.store.api.v1.KeyValue;
+import dev.store.raft.keyspace.KeyRecord;
+import dev.store.raft.keyspace.RecordKey;
+
+/**
+ * A user, role or token as it is stored.
+ *
+ * @param name its name
+ * @param content what its record holds
+ * @param createdAtMs ms since 1970
+ * @param modifiedAtMs ms since 1970
+ * @param <T> kind of record
+ */
+public record Stored<T>(String name, T content, long createdAtMs, long modifiedAtMs) {
+    static <T> Stored<T> of(String name, KeyRecord found, Parser<T> parser) {
+        try {
+            return new Stored<>(name, parser.parseFrom(found.value()), found.createdAtMs(), found.modifiedAtMs());
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("record of users and rights: not readable", e);
+        }
+    }
+
+    static <T> Stored<T> of(KeyValue entry, Parser<T> parser) {
+        KeyRecord found = new KeyRecord(
+                entry.getValue(),
+                entry.getCreateRevision(),
+                entry.getModRevision(),
+                entry.getVersion(),
+                entry.getLeaseId(),
+                entry.getCreatedAtMs(),
+                entry.getModifiedAtMs(),
+                entry.getModifiedBy());
+        return of(RecordKey.parts(entry.getKey(), 1).get(0), found, parser);
+    }
+}

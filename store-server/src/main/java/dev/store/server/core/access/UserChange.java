@@ -1,0 +1,75 @@
+package dev.store.server.core.access;
+
+import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.text.PrintableText;
+import dev.store.raft.keyspace.RecordKind;
+import dev.store.raft.v1.AccessUserRecord;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A user as it is to be.
+ *
+ * @param name whose
+ * @param create whether there must be none of that name; else there must be one
+ * @param passwordHash as {@link Passwords#hash} makes it; empty for none; null leaves it as it is
+ * @param addRoles roles that it is given
+ * @param removeRoles roles that are taken away
+ */
+public record UserChange(
+        String name, boolean create, @Nullable String passwordHash, List<String> addRoles, List<String> removeRoles)
+        implements Consumer<AccountDraft> {
+
+    public UserChange {
+        AccountRules.userName(name);
+        addRoles = List.copyOf(addRoles);
+        removeRoles = List.copyOf(removeRoles);
+    }
+
+    @Override
+    public void accept(AccountDraft draft) {
+        Stored<AccessUserRecord> found = draft.user(name);
+        if (create && found != null) {
+            throw new StoreException(
+                    ErrorCode.USER_EXISTS, "user: " + PrintableText.of(name) + " exists (expected: another name)");
+        }
+        if (!create && found == null) {
+            throw AccountRules.noUser(name);
+        }
+        if (create) {
+            AccountRules.demandFew("users", draft.users().size() + 1, Limits.USERS);
+        }
+        AccessUserRecord before = found == null ? AccessUserRecord.getDefaultInstance() : found.content();
+        TreeSet<String> roles = new TreeSet<>(before.getRolesList());
+        for (String role : addRoles) {
+            AccountRules.demandRole(draft, role);
+            roles.add(role);
+        }
+        removeRoles.forEach(roles::remove);
+        AccountRules.demandFew("roles of a user", roles.size(), Limits.ROLES_PER_USER);
+        AccessUserRecord.Builder after = before.toBuilder().clearRoles().addAllRoles(roles);
+        if (passwordHash != null) {
+            after.setPasswordHash(passwordHash);
+            draft.endLogins(name);
+        }
+        if (found == null || !after.build().equals(before)) {
+            draft.put(RecordKind.USER, name, after.build());
+        }
+        draft.show(RecordKind.USER, name);
+    }
+
+    /** Deletes a user with its logins. */
+    public static Consumer<AccountDraft> deletion(String name) {
+        return draft -> {
+            if (draft.user(name) == null) {
+                throw AccountRules.noUser(name);
+            }
+            draft.delete(RecordKind.USER, name);
+            draft.endLogins(name);
+        };
+    }
+}

@@ -1,0 +1,92 @@
+package dev.store.server.core.grpc;
+
+import dev.store.server.core.tls.NodeTls;
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import java.net.SocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The connections of a port by the addresses they come from: gRPC can end a call, but not make a caller read. */
+final class Connections {
+    private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
+
+    private final Map<SocketAddress, Channel> open = new ConcurrentHashMap<>();
+    private @Nullable HttpHandover http;
+    private @Nullable NodeTls tls;
+
+    /** Has connections that speak HTTP/1 served. */
+    void passHttp(HttpHandover handover) {
+        http = handover;
+    }
+
+    /** Has connections that speak TLS served. */
+    void passTls(NodeTls certificates) {
+        tls = certificates;
+    }
+
+    /** A port that notes who connects. */
+    ServerChannel listener() {
+        return new Listener();
+    }
+
+    /** Ends the connection of a caller who does not read. */
+    void cutOff(SocketAddress caller) {
+        Channel connection = open.remove(caller);
+        if (connection != null) {
+            LOG.warn("connection ended, as large answers were not read: from={}", caller);
+            // Past gRPC's handlers, which would first wait for the calls to end.
+            ChannelHandlerContext first = connection.pipeline().firstContext();
+            var unused = first == null ? connection.close() : first.close();
+        }
+    }
+
+    /** The connection of a transport; null if it has ended. */
+    @Nullable
+    Channel of(Attributes transport) {
+        SocketAddress caller = transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+        Channel connection = caller == null ? null : open.get(caller);
+        // One caller may reach two addresses of this machine from the same port.
+        return connection != null
+                        && Objects.equals(connection.localAddress(), transport.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR))
+                ? connection
+                : null;
+    }
+
+    private void opened(Channel connection) {
+        if (http != null || tls != null) {
+            connection.pipeline().addFirst(new FirstBytes(http));
+        }
+        if (tls != null) {
+            tls.serveGrpc(connection);
+        }
+        if (http != null) {
+            EarlyHalfClose.install(connection);
+        }
+        SocketAddress caller = connection.remoteAddress();
+        if (caller != null) {
+            open.put(caller, connection);
+            connection.closeFuture().addListener(closed -> open.remove(caller, connection));
+        }
+    }
+
+    private final class Listener extends NioServerSocketChannel {
+        @Override
+        protected int doReadMessages(List<Object> accepted) throws Exception {
+            int count = super.doReadMessages(accepted);
+            for (Object connection : accepted.subList(accepted.size() - Math.max(0, count), accepted.size())) {
+                opened((Channel) connection);
+            }
+            return count;
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package dev.store.server.core.grpc;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.server.core.tls.NodeTls;
+import io.grpc.Attributes;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerTransportFilter;
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Lets nobody make the calls of members who speaks TLS and does not show the certificate of one. */
+final class MemberCertificates extends ServerTransportFilter implements ServerInterceptor {
+    private static final Attributes.Key<Boolean> MEMBER = Attributes.Key.create("store-member");
+
+    private final Function<Attributes, @Nullable Channel> connections;
+    private final NodeTls tls;
+
+    /** @param connections finds a connection by its transport's attributes */
+    MemberCertificates(Function<Attributes, @Nullable Channel> connections, NodeTls tls) {
+        this.connections = connections;
+        this.tls = tls;
+    }
+
+    @Override
+    public Attributes transportReady(Attributes transport) {
+        Channel connection = connections.apply(transport);
+        return connection == null
+                ? transport
+                : transport.toBuilder().set(MEMBER, isMember(connection)).build();
+    }
+
+    private boolean isMember(Channel connection) {
+        SslHandler encryption = connection.pipeline().get(SslHandler.class);
+        if (encryption == null) {
+            // Members of before, who are let in until nobody is without encryption.
+            return tls.takesPlain();
+        }
+        return tls.isMember(encryption.engine().getSession());
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        if (!Boolean.TRUE.equals(call.getAttributes().get(MEMBER))) {
+            throw new StoreException(
+                    ErrorCode.UNREACHABLE,
+                    "certificate of the caller: not a member's (expected: one with a DNS name as tls.member-name says)");
+        }
+        return next.startCall(call, headers);
+    }
+}

@@ -1,0 +1,145 @@
+package dev.store.server.core.grpc;
+
+import dev.store.raft.NamedThreads;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Looks up the names of instances. A name whose server does not answer blocks a thread for many seconds, so names that were found
+ * last time have threads of their own, and so have new ones; each name is looked up once at a time, and what was found last
+ * holds for a while.
+ */
+public final class NameLookups implements AutoCloseable {
+    /** Looks a name up, and may block. */
+    public interface Resolver {
+        InetAddress[] all(String name) throws UnknownHostException;
+    }
+
+    private static final int THREADS = 2;
+    private static final int QUEUE = 1_000;
+    private static final int REMEMBERED = 10_000;
+    private static final long HOLDS_NANOS = Duration.ofMinutes(10).toNanos();
+
+    /**
+     * What is known of a name.
+     *
+     * @param address what was found last; null if nothing, or if that was too long ago
+     * @param failing whether the last lookup found nothing
+     */
+    private record Known(@Nullable InetAddress address, long atNanos, boolean failing) {}
+
+    private final Resolver resolver;
+    private final LongSupplier nanoClock;
+    private final ThreadPoolExecutor toFound = threads("store-resolve");
+    private final ThreadPoolExecutor toNew = threads("store-resolve-new");
+    private final ThreadPoolExecutor toFailing = threads("store-resolve-failing");
+    private final Map<String, CompletableFuture<InetAddress>> underWay = new HashMap<>();
+    private final Map<String, Known> known = new LinkedHashMap<>() {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, Known> eldest) {
+            return size() > REMEMBERED;
+        }
+    };
+
+    public NameLookups(Resolver resolver, LongSupplier nanoClock) {
+        this.resolver = resolver;
+        this.nanoClock = nanoClock;
+    }
+
+    private static ThreadPoolExecutor threads(String name) {
+        ThreadPoolExecutor made = new ThreadPoolExecutor(
+                THREADS, THREADS, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(QUEUE), new NamedThreads(name));
+        made.allowCoreThreadTimeOut(true);
+        return made;
+    }
+
+    /**
+     * The first address of a name. Fails if there is none; does not complete while that is not known.
+     *
+     * @param patienceMs how long an answer is waited for before the one of the last lookup is taken
+     */
+    public CompletableFuture<InetAddress> find(String name, long patienceMs) {
+        Known last;
+        CompletableFuture<InetAddress> lookup;
+        synchronized (this) {
+            last = known.get(name);
+            lookup = underWay.get(name);
+            if (lookup == null) {
+                lookup = new CompletableFuture<>();
+                underWay.put(name, lookup);
+                begin(name, lookup, last == null ? toNew : last.failing ? toFailing : toFound);
+            }
+        }
+        InetAddress before = last == null || isOld(last) ? null : last.address;
+        if (before != null) {
+            return lookup.copy()
+                    .completeOnTimeout(before, patienceMs, TimeUnit.MILLISECONDS)
+                    .exceptionally(e -> before);
+        }
+        return last != null && last.failing
+                ? lookup.copy().orTimeout(patienceMs, TimeUnit.MILLISECONDS).exceptionallyCompose(e -> notFound(name))
+                : lookup.copy();
+    }
+
+    private boolean isOld(Known last) {
+        return nanoClock.getAsLong() - last.atNanos > HOLDS_NANOS;
+    }
+
+    private static CompletableFuture<InetAddress> notFound(String name) {
+        return CompletableFuture.failedFuture(new UnknownHostException("name not resolved: " + name));
+    }
+
+    private void begin(String name, CompletableFuture<InetAddress> lookup, ThreadPoolExecutor threads) {
+        try {
+            threads.execute(() -> lookUp(name, lookup));
+        } catch (RejectedExecutionException e) {
+            underWay.remove(name);
+            lookup.completeExceptionally(e);
+        }
+    }
+
+    private void lookUp(String name, CompletableFuture<InetAddress> lookup) {
+        @Nullable InetAddress address = null;
+        try {
+            address = resolver.all(name)[0];
+        } catch (UnknownHostException e) {
+            // Said below, where it is known what else holds.
+        }
+        synchronized (this) {
+            underWay.remove(name);
+            Known before = known.remove(name);
+            if (address != null) {
+                known.put(name, new Known(address, nanoClock.getAsLong(), false));
+            } else if (before == null || isOld(before)) {
+                known.put(name, new Known(null, nanoClock.getAsLong(), true));
+            } else {
+                known.put(name, new Known(before.address, before.atNanos, true));
+            }
+        }
+        if (address == null) {
+            lookup.completeExceptionally(new UnknownHostException("name not resolved: " + name));
+        } else {
+            lookup.complete(address);
+        }
+    }
+
+    @Override
+    public void close() {
+        toFound.shutdownNow();
+        toNew.shutdownNow();
+        toFailing.shutdownNow();
+    }
+}

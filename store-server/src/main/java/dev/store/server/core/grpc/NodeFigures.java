@@ -1,0 +1,70 @@
+package dev.store.server.core.grpc;
+
+import dev.store.api.v1.StatusResponse;
+import dev.store.api.v1.TlsFigures;
+import dev.store.raft.watch.WatchHub;
+import dev.store.server.core.tls.NodeTls;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** What the process knows of itself and the replica does not: adds it to a status. */
+public final class NodeFigures {
+    /** The version of the server and the git commit that it was built from. */
+    public record Build(String version, String commit) {}
+
+    private final Build build;
+    private final Headers headers;
+    private final WatchHub hub;
+    private final MemoryBudget memory;
+    private final Supplier<List<String>> problems;
+    private final LongSupplier uptimeSeconds;
+    private final @Nullable NodeTls tls;
+
+    /**
+     * Begins to count.
+     *
+     * @param problems what else people must know of the node
+     * @param tls null without encryption
+     */
+    public NodeFigures(
+            Build build,
+            Headers headers,
+            WatchHub hub,
+            MemoryBudget memory,
+            Supplier<List<String>> problems,
+            LongSupplier uptimeSeconds,
+            @Nullable NodeTls tls) {
+        this.build = build;
+        this.headers = headers;
+        this.hub = hub;
+        this.memory = memory;
+        this.problems = problems;
+        this.uptimeSeconds = uptimeSeconds;
+        this.tls = tls;
+    }
+
+    /** The status with the figures of the process. */
+    public StatusResponse complete(StatusResponse status) {
+        TlsFigures.Builder encryption = TlsFigures.newBuilder().setMode("off");
+        if (tls != null) {
+            encryption
+                    .setMode(tls.mode().name().toLowerCase(Locale.ROOT))
+                    .setExpiresAtMs(tls.expiresAt().toEpochMilli());
+        }
+        return status.toBuilder()
+                .setHeader(headers.now())
+                .setVersion(build.version())
+                .setCommit(build.commit())
+                .setWatches(hub.size())
+                .setUptimeSeconds(uptimeSeconds.getAsLong())
+                .addAllProblems(memory.problems())
+                .addAllProblems(tls == null ? List.of() : tls.problems())
+                .addAllProblems(problems.get())
+                .addAllMemory(memory.toProto())
+                .setTls(encryption)
+                .build();
+    }
+}

@@ -1,0 +1,52 @@
+package dev.store.server.core.grpc;
+
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessMode;
+import dev.store.raft.Caller;
+import dev.store.raft.access.AccessTable;
+import dev.store.raft.access.Demand;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which data one call or stream leaves out because its caller may not read it. Each missing permission is counted and
+ * audited once, and again after users, roles or the mode have changed. In {@code observe} mode nothing is left out. Not thread-safe.
+ */
+public final class ReadFilter {
+    /** Bounds the memory of a stream, and the audit lines that one call can cause. */
+    private static final int MAX_REPORTS = 32;
+
+    private final Gate gate;
+    private final Caller caller;
+    private final String method;
+    private final Set<Demand> reported = new HashSet<>();
+    private @Nullable AccessTable reportedFor;
+
+    ReadFilter(Gate gate, Caller caller, String method) {
+        this.gate = gate;
+        this.caller = caller;
+        this.method = method;
+    }
+
+    /** Whether data that needs this permission may be sent. */
+    public boolean allows(Demand demand) {
+        AccessTable table = gate.table();
+        if (table.mode() == AccessMode.ACCESS_MODE_OFF
+                || Gate.granted(table, caller).allows(demand)) {
+            return true;
+        }
+        boolean enforced = table.mode() == AccessMode.ACCESS_MODE_ENFORCE;
+        if (table != reportedFor) {
+            reportedFor = table;
+            reported.clear();
+        }
+        if (reported.size() < MAX_REPORTS && reported.add(demand)) {
+            StoreException denial = Gate.denial(table, caller, demand);
+            if (denial != null) {
+                gate.reportDenial(caller, method, denial, enforced);
+            }
+        }
+        return !enforced;
+    }
+}

@@ -1,0 +1,170 @@
+package dev.store.server.core.grpc;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import dev.store.raft.Caller;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * The methods of a gRPC service, each of which is told who asks. What gRPC generates hands over the request alone, and keeps
+ * the rest in a context that belongs to a thread.
+ */
+public final class ServiceMethods {
+    private final ServiceDescriptor generated;
+    private final String via;
+    private final List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
+
+    /** Answers a request; what it throws is told like a future that fails. */
+    @FunctionalInterface
+    public interface Answer<Q, A> {
+        CompletableFuture<A> answer(Caller caller, Q request);
+    }
+
+    /** Answers a request as often and as late as it wants. */
+    @FunctionalInterface
+    public interface Serve<Q, A> {
+        void serve(Caller caller, Q request, ServerCallStreamObserver<A> call);
+    }
+
+    /** Takes the requests of a stream, of which each may name a namespace: {@link Caller#in}. */
+    @FunctionalInterface
+    public interface Open<Q, A> {
+        StreamObserver<Q> open(Caller caller, ServerCallStreamObserver<A> call);
+    }
+
+    /**
+     * A service without methods.
+     *
+     * @param via the interface that it belongs to, see {@link Caller}
+     */
+    public ServiceMethods(ServiceDescriptor generated, String via) {
+        this.generated = generated;
+        this.via = via;
+    }
+
+    /** Adds a method with one request and one answer. */
+    public <Q extends Message, A> ServiceMethods answer(
+            MethodDescriptor<Q, A> method, Rule<? super Q> rule, Answer<Q, A> answer) {
+        return serve(
+                method, rule, (caller, request, call) -> Replies.answer(call, () -> answer.answer(caller, request)));
+    }
+
+    /** The same where the answer is the encoded message. */
+    public <Q extends Message> ServiceMethods answerEncoded(
+            MethodDescriptor<Q, ?> method, Rule<? super Q> rule, Answer<Q, ByteString> answer) {
+        return answer(encoded(method), rule, answer);
+    }
+
+    /** Adds a method with one request, the answers to which are encoded messages. */
+    public <Q extends Message> ServiceMethods serveEncoded(
+            MethodDescriptor<Q, ?> method, Rule<? super Q> rule, Serve<Q, ByteString> serve) {
+        return serve(encoded(method), rule, serve);
+    }
+
+    /** Adds a method with one request. */
+    public <Q extends Message, A> ServiceMethods serve(
+            MethodDescriptor<Q, A> method, Rule<? super Q> rule, Serve<Q, A> serve) {
+        Callers callers = Callers.of(method, via);
+        boolean once = method.getType() == MethodDescriptor.MethodType.UNARY;
+        return add(
+                method,
+                rule,
+                callers,
+                connected -> once
+                        ? ServerCalls.asyncUnaryCall(
+                                (request, answers) -> serve.serve(callers.of(connected, request), request, of(answers)))
+                        : ServerCalls.asyncServerStreamingCall((request, answers) ->
+                                serve.serve(callers.of(connected, request), request, of(answers))));
+    }
+
+    /** Adds a method with a stream of requests, each of which is held against the rule. */
+    public <Q extends Message, A> ServiceMethods open(
+            MethodDescriptor<Q, A> method, Rule<? super Q> rule, Open<Q, A> open) {
+        return add(
+                method,
+                rule,
+                Callers.of(method, via),
+                caller -> ServerCalls.asyncBidiStreamingCall(answers -> open.open(caller, of(answers))));
+    }
+
+    /**
+     * Adds a method with a stream of requests, each of which has one answer, see {@link AnsweredInOrder}.
+     *
+     * @param atOnce how many requests may be under way
+     */
+    public <Q extends Message, A> ServiceMethods answerInOrder(
+            MethodDescriptor<Q, A> method, Rule<? super Q> rule, int atOnce, Answer<Q, A> answer) {
+        Callers callers = Callers.of(method, via);
+        return open(
+                method,
+                rule,
+                (caller, call) -> AnsweredInOrder.start(
+                        call, atOnce, request -> answer.answer(callers.of(caller, request), request)));
+    }
+
+    private <Q extends Message, A> ServiceMethods add(
+            MethodDescriptor<Q, A> method,
+            Rule<? super Q> rule,
+            Callers callers,
+            Function<Caller, ServerCallHandler<Q, A>> handler) {
+        boolean once = method.getType() == MethodDescriptor.MethodType.UNARY;
+        GatedMethod<Q> gated = new GatedMethod<>(rule, callers, ResponseCheck.of(asGenerated(method)));
+        methods.add(ServerMethodDefinition.create(method, new AuthorizedHandler<>((call, headers) -> {
+            Gate gate = Callers.gate(call);
+            // Streams live on when rights are turned on; most others do not, and pay nothing where there are none.
+            BiFunction<Caller, ServerCall<Q, A>, ServerCall.Listener<Q>> serve =
+                    (caller, served) -> RecordedCall.handler(gate, rule, caller, handler.apply(caller))
+                            .startCall(served, headers);
+            return once && gate.isOpen()
+                    ? serve.apply(callers.of(gate, call, headers).caller(), call)
+                    : GatedCall.start(gate, gated, call, headers, serve);
+        })));
+        return this;
+    }
+
+    /** The method with its generated marshallers, which know the message types. */
+    private MethodDescriptor<?, ?> asGenerated(MethodDescriptor<?, ?> method) {
+        return generated.getMethods().stream()
+                .filter(candidate -> candidate.getFullMethodName().equals(method.getFullMethodName()))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        method.getFullMethodName() + " is not a method of " + generated.getName()));
+    }
+
+    private static <A> ServerCallStreamObserver<A> of(StreamObserver<A> answers) {
+        return (ServerCallStreamObserver<A>) answers;
+    }
+
+    private static <Q> MethodDescriptor<Q, ByteString> encoded(MethodDescriptor<Q, ?> method) {
+        return method.toBuilder(
+                        method.getRequestMarshaller(), new EncodedMarshaller<>(ByteString::size, Uncopied::write))
+                .build();
+    }
+
+    /** The service, which must have all of its methods. */
+    public ServerServiceDefinition bound() {
+        if (methods.size() != generated.getMethods().size()) {
+            throw new IllegalStateException("methods of " + generated.getName() + ": " + methods.size() + " (expected: "
+                    + generated.getMethods().size() + ")");
+        }
+        ServiceDescriptor.Builder service =
+                ServiceDescriptor.newBuilder(generated.getName()).setSchemaDescriptor(generated.getSchemaDescriptor());
+        methods.forEach(method -> service.addMethod(method.getMethodDescriptor()));
+        ServerServiceDefinition.Builder bound = ServerServiceDefinition.builder(service.build());
+        methods.forEach(bound::addMethod);
+        return bound.build();
+    }
+}

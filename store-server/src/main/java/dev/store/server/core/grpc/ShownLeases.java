@@ -1,0 +1,85 @@
+package dev.store.server.core.grpc;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.AccessKind;
+import dev.store.raft.Caller;
+import dev.store.raft.Replica;
+import dev.store.raft.access.AccessTable;
+import dev.store.raft.access.Demand;
+import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.Rights;
+import dev.store.raft.keyspace.LeaseAccess;
+import dev.store.raft.keyspace.ScopedKey;
+import dev.store.raft.lease.LeaseState;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The leases that a caller may see: its own, and those that hold a key, instance or lock that it may see. A caller that may see all keys,
+ * services and locks of a namespace sees all of its leases.
+ */
+public final class ShownLeases {
+    private static final List<AccessKind> HELD =
+            List.of(AccessKind.ACCESS_KIND_KEYS, AccessKind.ACCESS_KIND_SERVICES, AccessKind.ACCESS_KIND_LOCKS);
+
+    private final Replica replica;
+    private final String namespace;
+
+    private final LeaseAccess access;
+    private final boolean all;
+
+    private ShownLeases(Replica replica, Caller caller, AccessTable table, Rights rights) {
+        this.replica = replica;
+        this.namespace = caller.namespace();
+        this.access = LeaseAccess.of(table, caller.principal(), rights);
+        this.all = HELD.stream().allMatch(kind -> rights.allows(Demand.any(kind, namespace, NameSpan.ALL)));
+    }
+
+    /**
+     * A lease.
+     *
+     * @param attachedKeys how many keys and records on it may be known of
+     */
+    public record Shown(LeaseState lease, int attachedKeys) {}
+
+    /** What a caller may know now. */
+    public static ShownLeases to(Caller caller, Replica replica) {
+        AccessTable table = replica.access();
+        return new ShownLeases(replica, caller, table, table.inForce(caller));
+    }
+
+    /** What a caller could see if access control were enforced. */
+    static ShownLeases ifEnforced(Caller caller, Replica replica) {
+        AccessTable table = replica.access();
+        return new ShownLeases(replica, caller, table, table.rights(caller));
+    }
+
+    /** Whether the caller may see a lease of its namespace. It may have to read files. */
+    public boolean isShown(LeaseState lease) {
+        return all || access.owns(lease) || on(lease).findAny().isPresent();
+    }
+
+    /** The leases of the caller's namespace with greater numbers than one, in order. */
+    public Stream<Shown> leases(long after) {
+        Stream<LeaseState> leases = replica.leases().stream()
+                .filter(lease -> lease.id() > after)
+                .filter(lease -> lease.namespace().equals(namespace));
+        return all
+                ? leases.map(lease -> new Shown(lease, lease.attachedKeys()))
+                : leases.map(lease -> new Shown(lease, (int) on(lease).count()))
+                        .filter(shown -> shown.attachedKeys() > 0 || access.owns(shown.lease()));
+    }
+
+    /** The keys on a lease; records of the faces are their own business. */
+    public List<ByteString> keys(long leaseId) {
+        return replica.lease(leaseId).stream()
+                .flatMap(this::on)
+                .filter(key -> ScopedKey.area(key) == ScopedKey.USER_AREA)
+                .map(ScopedKey::key)
+                .toList();
+    }
+
+    private Stream<ByteString> on(LeaseState lease) {
+        return replica.leaseKeys(lease.id()).stream().filter(key -> all || access.maySee(lease, key));
+    }
+}

@@ -1,0 +1,58 @@
+package dev.store.server.core.health;
+
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.server.HttpService;
+import dev.store.raft.Replica;
+import dev.store.server.core.http.Calls;
+import dev.store.server.core.http.Guest;
+import dev.store.server.core.http.HttpErrors;
+import dev.store.server.core.http.Routes;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * {@code /livez}, {@code /startupz} and {@code /readyz}, by the names and in the text of Kubernetes' own servers: {@code ok}, or what
+ * failed. With {@code ?verbose} all that was looked at. Everybody may ask, so they name no one.
+ */
+public final class Probes implements Guest {
+    private final Replica replica;
+    private final HealthMonitor health;
+
+    /** Makes the probes of a node. */
+    public Probes(Replica replica, HealthMonitor health) {
+        this.replica = replica;
+        this.health = health;
+    }
+
+    @Override
+    public void open(Routes routes, Calls store) {
+        routes.addPublic("/livez", probe("livez", Glance::lives))
+                .addPublic("/startupz", probe("startupz", Glance::hasStarted))
+                .addPublic("/readyz", probe("readyz", Glance::isReady));
+    }
+
+    private HttpService probe(String name, Function<Glance, List<Check>> checks) {
+        return (context, request) -> {
+            if (request.method() != HttpMethod.GET && request.method() != HttpMethod.HEAD) {
+                return HttpErrors.notAllowed(HttpMethod.GET);
+            }
+            List<Check> all = checks.apply(new Glance(replica.info(), health.isStopped(), replica.isDiskFull()));
+            boolean passed = all.stream().allMatch(Check::passed);
+            return HttpResponse.of(
+                    passed ? HttpStatus.OK : HttpStatus.SERVICE_UNAVAILABLE,
+                    MediaType.PLAIN_TEXT_UTF_8,
+                    passed && context.queryParam("verbose") == null ? "ok" : text(name, all, passed));
+        };
+    }
+
+    static String text(String name, List<Check> checks, boolean passed) {
+        StringBuilder text = new StringBuilder();
+        checks.forEach(check -> text.append(check.line()).append('\n'));
+        return text.append(name)
+                .append(passed ? " check passed\n" : " check failed\n")
+                .toString();
+    }
+}

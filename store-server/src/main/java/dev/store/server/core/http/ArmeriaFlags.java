@@ -1,0 +1,24 @@
+package dev.store.server.core.http;
+
+import com.linecorp.armeria.common.FlagsProvider;
+
+/** Armeria's global defaults for a node. Armeria finds this class as a service, so no system property has to be set. */
+public final class ArmeriaFlags implements FlagsProvider {
+    /** Above Armeria's own defaults, and below system properties. */
+    @Override
+    public int priority() {
+        return 0;
+    }
+
+    /** Armeria would wait 3 s after the last response for the client to close, but some clients read until the server closes. */
+    @Override
+    public Long defaultHttp1ConnectionCloseDelayMillis() {
+        return 0L;
+    }
+
+    /** Armeria reports the versions of the Netty modules as inconsistent although they match. */
+    @Override
+    public Boolean warnNettyVersions() {
+        return false;
+    }
+}

@@ -1,0 +1,204 @@
+package dev.store.server.core.http;
+
+import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessGrpc;
+import dev.store.api.v1.LoginRequest;
+import dev.store.api.v1.LoginResponse;
+import dev.store.raft.Caller;
+import dev.store.raft.access.Demand;
+import dev.store.raft.access.Rights;
+import dev.store.server.core.grpc.CertificateName;
+import dev.store.server.core.grpc.Encryption;
+import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.grpc.GrpcPort;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptors;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Server;
+import io.grpc.inprocess.InProcessChannelBuilder;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.StreamObserver;
+import io.netty.util.AttributeKey;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The services of the node's gRPC port, called without a socket for whoever sent a request. */
+public final class Calls implements AutoCloseable {
+    /** What requests come through that are no calls of a gRPC service. */
+    private static final String HTTP = "http";
+
+    private static final AttributeKey<String> INTERFACE = AttributeKey.valueOf("store-interface");
+    private static final int LIMIT_SECONDS = 10;
+    private static final Map<String, Metadata.Key<String>> SPAN = Stream.of("traceparent", "tracestate")
+            .collect(Collectors.toUnmodifiableMap(
+                    name -> name, name -> Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER)));
+
+    private final Server services;
+    private final ManagedChannel channel;
+    private final Gate gate;
+
+    Calls(GrpcPort grpc) throws IOException {
+        gate = grpc.gate();
+        String name = "http-" + UUID.randomUUID();
+        services = grpc.startWithin(name);
+        channel = InProcessChannelBuilder.forName(name).build();
+    }
+
+    /** Makes calls in the name of the one who sent a request. */
+    public Channel by(ServiceRequestContext request) {
+        Origin caller = Origin.of(request);
+        Metadata who = proof(request);
+        putOrigin(request, who);
+        putSpan(request, who);
+        if (caller.encrypted()) {
+            who.put(Encryption.HEADER, "true");
+        }
+        if (caller.certificateName() != null) {
+            who.put(CertificateName.HEADER, caller.certificateName());
+        }
+        return ClientInterceptors.intercept(
+                channel, MetadataUtils.newAttachHeadersInterceptor(who), PermissionChecks.markOnCall(request));
+    }
+
+    /** Makes a call with one answer. */
+    public static <Q, A> CompletableFuture<A> call(Channel channel, MethodDescriptor<Q, A> method, Q message) {
+        return call(
+                channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(LIMIT_SECONDS, TimeUnit.SECONDS)),
+                message);
+    }
+
+    /** The same with a call that has options of its own, and was not started. */
+    public static <Q, A> CompletableFuture<A> call(ClientCall<Q, A> call, Q message) {
+        CompletableFuture<A> answer = new CompletableFuture<>();
+        ClientCalls.asyncUnaryCall(call, message, new StreamObserver<A>() {
+            @Override
+            public void onNext(A value) {
+                answer.complete(value);
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                answer.completeExceptionally(failure);
+            }
+
+            @Override
+            public void onCompleted() {
+                // Has been answered.
+            }
+        });
+        return answer;
+    }
+
+    /** Exchanges a password for a token, for who sent a request. */
+    CompletableFuture<LoginResponse> logIn(ServiceRequestContext request, LoginRequest login) {
+        Metadata from = new Metadata();
+        putOrigin(request, from);
+        return call(
+                ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(from)),
+                AccessGrpc.getLoginMethod(),
+                login);
+    }
+
+    /** The users and rights that calls are held against. */
+    Gate gate() {
+        return gate;
+    }
+
+    /** The IP address that a request came from. */
+    public String from(ServiceRequestContext request) {
+        return Origin.of(request).address();
+    }
+
+    /** Completes with who sent a request, if he may do something for which there is no call; fails if not. */
+    public CompletableFuture<Caller> admit(ServiceRequestContext request, Demand demand) {
+        return admit(request, (rights, caller) -> rights.demand(demand));
+    }
+
+    /** The same with any check of the caller's permissions, which throws the denial. */
+    public CompletableFuture<Caller> admit(ServiceRequestContext request, BiConsumer<Rights, Caller> check) {
+        PermissionChecks.markChecked(request);
+        return authenticate(request, check);
+    }
+
+    /** Completes with the sender of a request. No permission is checked, so the route must still make an authorized call. */
+    public CompletableFuture<Caller> identify(ServiceRequestContext request) {
+        return authenticate(request, (rights, caller) -> {});
+    }
+
+    /** Reports the denial of a request, with its sender and interface. */
+    void reportDenial(ServiceRequestContext request, StoreException denial) {
+        var unused = authenticate(request, (rights, caller) -> {
+            throw denial;
+        });
+    }
+
+    private CompletableFuture<Caller> authenticate(ServiceRequestContext request, BiConsumer<Rights, Caller> check) {
+        Origin caller = Origin.of(request);
+        String route = route(request);
+        return gate.admit(
+                proof(request),
+                caller.certificateName(),
+                Caller.anonymous(caller.address(), HTTP).through(via(request), route),
+                route,
+                check);
+    }
+
+    /** Names the interface that a request belongs to, for the audit log and for the records that the request writes. */
+    static void setInterface(ServiceRequestContext request, String via) {
+        request.setAttr(INTERFACE, via);
+    }
+
+    private static String via(ServiceRequestContext request) {
+        return Objects.requireNonNullElse(request.attr(INTERFACE), HTTP);
+    }
+
+    /** The query is left out, because it may hold a token. */
+    private static String route(ServiceRequestContext request) {
+        return request.method() + " " + request.path();
+    }
+
+    private static void putOrigin(ServiceRequestContext request, Metadata headers) {
+        headers.put(GrpcPort.FOR, Origin.of(request).address());
+        headers.put(GrpcPort.INTERFACE, via(request));
+        headers.put(GrpcPort.ROUTE, route(request));
+    }
+
+    private static Metadata proof(ServiceRequestContext request) {
+        Metadata proof = new Metadata();
+        String authorization = request.request().headers().get(HttpHeaderNames.AUTHORIZATION);
+        if (authorization != null) {
+            proof.put(Gate.AUTHORIZATION, authorization);
+        }
+        return proof;
+    }
+
+    /** Of which span the request is a part, if it is traced. */
+    private static void putSpan(ServiceRequestContext request, Metadata headers) {
+        SPAN.forEach((name, key) -> {
+            String value = request.request().headers().get(name);
+            if (value != null) {
+                headers.put(key, value);
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        channel.shutdownNow();
+        services.shutdownNow();
+    }
+}

@@ -1,0 +1,180 @@
+package dev.store.server.core.http;
+
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.common.SessionProtocol;
+import com.linecorp.armeria.server.HttpService;
+import com.linecorp.armeria.server.Server;
+import com.linecorp.armeria.server.ServerBuilder;
+import dev.store.api.Limits;
+import dev.store.server.core.grpc.EarlyHalfClose;
+import dev.store.server.core.grpc.GrpcPort;
+import dev.store.server.core.grpc.HttpHandover;
+import dev.store.server.settings.Endpoint;
+import dev.store.server.core.tls.NodeTls;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.flush.FlushConsolidationHandler;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** What a node answers over HTTP, on Armeria. Without a port that opens, none of Armeria's classes is loaded. */
+public final class HttpPort {
+    /** A request of the gRPC port in JSON: base64 takes four characters for three bytes. */
+    private static final int MAX_REQUEST_BYTES = 4 << 20;
+
+    /** A key of the longest kind takes three characters for each byte in a path. */
+    private static final int MAX_LINE_BYTES = 4 * Limits.KEY_BYTES;
+
+    /** The scheme and authority of a request target in absolute form, which a server must accept (RFC 9112, 3.2.2). */
+    private static final Pattern SCHEME_AND_AUTHORITY = Pattern.compile("^(?i)https?://[^/?#]*/?");
+
+    private static final int MAX_CONNECTIONS = 10_000;
+
+    /** They write large answers, and hold them meanwhile; Armeria would have 200. */
+    private static final int WRITING_THREADS = 4;
+
+    private static final Duration IDLE = Duration.ofMinutes(2);
+
+    private final List<Guest> guests = new ArrayList<>();
+    private final List<UnaryOperator<HttpService>> decorators = new ArrayList<>();
+    private final GrpcPort grpc;
+    private final BooleanSupplier ready;
+    private final @Nullable NodeTls tls;
+
+    /** A port without encryption. */
+    public HttpPort(GrpcPort grpc, BooleanSupplier ready) {
+        this(grpc, ready, null);
+    }
+
+    /**
+     * A port without routes but {@code /health}.
+     *
+     * @param grpc has the services that guests call
+     * @param ready whether the node is ready for linearizable calls
+     * @param tls null without encryption
+     */
+    public HttpPort(GrpcPort grpc, BooleanSupplier ready, @Nullable NodeTls tls) {
+        this.grpc = grpc;
+        this.ready = ready;
+        this.tls = tls;
+    }
+
+    /** Adds an interface. */
+    public HttpPort add(Guest guest) {
+        guests.add(guest);
+        return this;
+    }
+
+    /** Has something done around all that is served. */
+    public void decorate(UnaryOperator<HttpService> around) {
+        decorators.add(around);
+    }
+
+    /**
+     * Opens the port.
+     *
+     * @throws IOException if the address cannot be listened on
+     */
+    public HttpServer start(Endpoint listen) throws IOException {
+        ServerBuilder builder = Server.builder().childChannelPipelineCustomizer(pipeline -> {
+            if (tls != null) {
+                tls.serveHttp(pipeline.channel());
+            }
+            EarlyHalfClose.install(pipeline.channel());
+        });
+        return start(builder, new InetSocketAddress(listen.host(), listen.port()));
+    }
+
+    /**
+     * Starts the server for connections that the client port and the default HTTP port {@linkplain HttpHandover hand over}.
+     * Requests from web pages are refused, see {@link NoWebPages}. Armeria cannot run without a listening socket, so it gets a
+     * random loopback port, on which every connection is closed before a byte is read.
+     */
+    HttpServer startBehind() throws IOException {
+        ServerBuilder builder = Server.builder().decorator(NoWebPages::new).childChannelPipelineCustomizer(pipeline -> {
+            if (!HttpHandover.hasBrought(pipeline.channel())) {
+                var unused = pipeline.channel().close();
+            }
+        });
+        return start(builder, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    }
+
+    private HttpServer start(ServerBuilder builder, InetSocketAddress listen) throws IOException {
+        Calls calls = new Calls(grpc);
+        PromptLoops accepting = new PromptLoops("store-http-accept");
+        builder.port(listen, SessionProtocol.HTTP)
+                .bossGroupFactory(name -> accepting)
+                .workerGroup(new PromptLoops("store-http"), true)
+                .childChannelPipelineCustomizer(HttpPort::flushTogether)
+                .childChannelPipelineCustomizer(HttpPort::detectHttp1)
+                .absoluteUriTransformer(
+                        target -> SCHEME_AND_AUTHORITY.matcher(target).replaceFirst("/"))
+                .requestTimeout(RequestTimeouts.IDLE)
+                .http1MaxHeaderSize(GrpcPort.MAX_HEADER_BYTES)
+                .http2MaxHeaderListSize(GrpcPort.MAX_HEADER_BYTES)
+                .blockingTaskExecutor(WRITING_THREADS)
+                .maxRequestLength(LongRequests.MOST_DROPPED_BYTES)
+                .http1MaxInitialLineLength(MAX_LINE_BYTES)
+                .maxNumConnections(MAX_CONNECTIONS)
+                .idleTimeout(IDLE)
+                .gracefulShutdownTimeout(Duration.ZERO, HttpServer.END)
+                .disableServerHeader()
+                // Nobody reads them: one without members keeps nothing. In a shared one a second server would complain.
+                .meterRegistry(new CompositeMeterRegistry());
+        decorators.forEach(builder::decorator);
+        builder.decorator(RequestMemory::new);
+        builder.decorator(service -> new LongRequests(service, MAX_REQUEST_BYTES));
+        Routes routes = new Routes(builder, calls).addPublic("/health", health());
+        guests.forEach(guest -> guest.open(routes, calls));
+        routes.close();
+        Server server = builder.build();
+        try {
+            server.start().join();
+        } catch (CompletionException e) {
+            calls.close();
+            throw new IOException(
+                    "http listen address " + listen.getHostString() + ":" + listen.getPort()
+                            + ": cannot be listened on: " + e.getCause(),
+                    e);
+        }
+        return new HttpServer(server, accepting.listener(), calls);
+    }
+
+    /** Armeria flushes the head of an answer by itself; a write to a socket is a seventh of what a small answer costs. */
+    private static void flushTogether(ChannelPipeline handlers) {
+        handlers.replace(
+                FlushConsolidationHandler.class,
+                null,
+                new FlushConsolidationHandler(FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true));
+    }
+
+    private static void detectHttp1(ChannelPipeline handlers) {
+        handlers.addAfter(handlers.context(FlushConsolidationHandler.class).name(), null, new Http1Detector());
+    }
+
+    /** As etcd tells it. */
+    private HttpService health() {
+        return (context, request) -> {
+            if (request.method() != HttpMethod.GET) {
+                return HttpErrors.notAllowed(HttpMethod.GET);
+            }
+            boolean healthy = ready.getAsBoolean();
+            return HttpResponse.of(
+                    healthy ? HttpStatus.OK : HttpStatus.SERVICE_UNAVAILABLE,
+                    MediaType.JSON,
+                    "{\"health\":\"" + healthy + "\"}");
+        };
+    }
+}

@@ -1,0 +1,69 @@
+package dev.store.server.core.http;
+
+import com.linecorp.armeria.common.HttpObject;
+import com.linecorp.armeria.common.HttpRequest;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.common.util.SafeCloseable;
+import com.linecorp.armeria.server.HttpService;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import com.linecorp.armeria.server.SimpleDecoratingHttpService;
+import org.reactivestreams.Subscriber;
+import org.reactivestreams.Subscription;
+
+/**
+ * Tells those who send too much that it is too much. Most clients listen only when they have sent everything, and a connection
+ * that ends before takes the answer with it; so what they send is taken, and dropped.
+ */
+final class LongRequests extends SimpleDecoratingHttpService {
+    /** Who sends more than this finds the connection closed; the port is to refuse it. */
+    static final long MOST_DROPPED_BYTES = 64L << 20;
+
+    private final long mostBytes;
+
+    LongRequests(HttpService guarded, long mostBytes) {
+        super(guarded);
+        this.mostBytes = mostBytes;
+    }
+
+    @Override
+    public HttpResponse serve(ServiceRequestContext context, HttpRequest request) throws Exception {
+        long length = request.headers().contentLength();
+        if (length <= mostBytes) {
+            // Some do not say how long it will be.
+            context.setMaxRequestLength(mostBytes);
+            return unwrap().serve(context, request);
+        }
+        request.subscribe(new Dropping());
+        return HttpResponse.of(request.whenComplete()
+                .thenApply(done -> HttpResponse.of(
+                        HttpStatus.REQUEST_ENTITY_TOO_LARGE,
+                        MediaType.PLAIN_TEXT_UTF_8,
+                        "request: " + length + " bytes (expected: at most " + mostBytes + ")")));
+    }
+
+    private static final class Dropping implements Subscriber<HttpObject> {
+        @Override
+        public void onSubscribe(Subscription subscription) {
+            subscription.request(Long.MAX_VALUE);
+        }
+
+        @Override
+        public void onNext(HttpObject part) {
+            if (part instanceof SafeCloseable held) {
+                held.close();
+            }
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            // The caller has gone.
+        }
+
+        @Override
+        public void onComplete() {
+            // Answered by whoever waits for the end of the request.
+        }
+    }
+}

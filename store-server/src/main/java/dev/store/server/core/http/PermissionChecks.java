@@ -1,0 +1,70 @@
+package dev.store.server.core.http;
+
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.server.HttpResponseException;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessMode;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.MethodDescriptor;
+import io.netty.util.AttributeKey;
+
+/**
+ * Makes HTTP routes fail closed. A route may answer with success only after a permission was checked for the request, by a call
+ * through {@link Calls}, or after it has declared the request public.
+ */
+public final class PermissionChecks {
+    private static final AttributeKey<Boolean> CHECKED = AttributeKey.valueOf(PermissionChecks.class, "checked");
+
+    private PermissionChecks() {}
+
+    /** Declares that the response to a request holds no stored data, and that anyone may have it. */
+    public static void declarePublic(ServiceRequestContext request) {
+        markChecked(request);
+    }
+
+    static void markChecked(ServiceRequestContext request) {
+        request.setAttr(CHECKED, true);
+    }
+
+    /** Marks a request as checked when a gRPC call is made for it, because every such call is authorized. */
+    static ClientInterceptor markOnCall(ServiceRequestContext request) {
+        return new ClientInterceptor() {
+            @Override
+            public <Q, A> ClientCall<Q, A> interceptCall(
+                    MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+                markChecked(request);
+                return next.newCall(method, options);
+            }
+        };
+    }
+
+    /** The response, or status 403 in place of a success that no check has preceded. */
+    static HttpResponse requireCheck(Calls calls, ServiceRequestContext request, HttpResponse response) {
+        if (calls.gate().table().mode() == AccessMode.ACCESS_MODE_OFF || request.hasAttr(CHECKED)) {
+            return response;
+        }
+        return response.mapHeaders(headers -> {
+            if (headers.status().isSuccess() && !request.hasAttr(CHECKED)) {
+                deny(calls, request);
+            }
+            return headers;
+        });
+    }
+
+    private static void deny(Calls calls, ServiceRequestContext request) {
+        StoreException denial = new StoreException(
+                ErrorCode.PERMISSION_DENIED,
+                "the request names nothing that a permission could be checked for (expected: a request that names its data)");
+        calls.reportDenial(request, denial);
+        if (calls.gate().table().mode() == AccessMode.ACCESS_MODE_ENFORCE) {
+            throw HttpResponseException.of(
+                    HttpErrors.answer(GrpcErrors.toGrpc(denial).getStatus()));
+        }
+    }
+}

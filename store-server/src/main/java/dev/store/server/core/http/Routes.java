@@ -1,0 +1,110 @@
+package dev.store.server.core.http;
+
+import com.linecorp.armeria.common.HttpRequest;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.server.HttpService;
+import com.linecorp.armeria.server.ServerBuilder;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessKind;
+import dev.store.raft.access.Demand;
+import io.grpc.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The table of what a port answers, by path. What holds for all answers is done here. */
+public final class Routes {
+    /** As many as there can be without HTTP/2, where each has a connection. */
+    static final int MAX_UNDER_WAY = 10_000;
+
+    private final ServerBuilder server;
+    private final Calls calls;
+    private final BasicLogins logins;
+    private final List<String> paths = new ArrayList<>();
+    private final AtomicInteger underWay = new AtomicInteger();
+
+    Routes(ServerBuilder server, Calls calls) {
+        this.server = server;
+        this.calls = calls;
+        logins = new BasicLogins(calls.gate(), calls);
+    }
+
+    /** Adds one path, for who has a right to something of the cluster. */
+    public Routes add(String path, AccessKind kind, AccessAction action, HttpService service) {
+        Demand demand = Demand.of(kind, action);
+        return add(
+                path,
+                (context, request) -> HttpResponse.of(calls.admit(context, demand)
+                        .handle((caller, failure) -> failure == null
+                                ? served(service, context, request)
+                                : HttpErrors.answer(GrpcErrors.toGrpc(failure).getStatus()))));
+    }
+
+    private static HttpResponse served(HttpService service, ServiceRequestContext context, HttpRequest request) {
+        try {
+            return service.serve(context, request);
+        } catch (Exception e) {
+            return HttpResponse.ofFailure(e);
+        }
+    }
+
+    /** Adds a path that anyone may request, because its responses hold no stored data. */
+    public Routes addPublic(String path, HttpService service) {
+        return add(path, service.decorate((delegate, context, request) -> {
+            PermissionChecks.declarePublic(context);
+            return delegate.serve(context, request);
+        }));
+    }
+
+    /** Adds a path that is authorized by the {@link Calls} it makes, see {@link PermissionChecks}. */
+    public Routes add(String path, HttpService service) {
+        server.service("exact:" + path, service.decorate(this::guard));
+        paths.add(path);
+        return this;
+    }
+
+    /**
+     * Adds all paths that begin with a prefix, which ends with a slash.
+     *
+     * @param via the name of the interface in the audit log and in {@code from_interface}
+     */
+    public Routes addBelow(String prefix, String via, HttpService service) {
+        server.service("prefix:" + prefix, service.decorate(this::guard).decorate((guarded, context, request) -> {
+            Calls.setInterface(context, via);
+            return guarded.serve(context, request);
+        }));
+        paths.add(prefix + "…");
+        return this;
+    }
+
+    /** Answers whatever has no route; to be called last. */
+    void close() {
+        HttpService nowhere = (context, request) -> HttpErrors.answer(
+                Status.Code.NOT_FOUND,
+                "path: " + context.path() + " (expected: one of " + String.join(", ", paths) + ")");
+        server.service("prefix:/", nowhere.decorate(this::guard));
+    }
+
+    private HttpResponse guard(HttpService service, ServiceRequestContext context, HttpRequest request)
+            throws Exception {
+        // What a browser is shown is what it is said to be.
+        context.mutateAdditionalResponseHeaders(headers -> headers.set("x-content-type-options", "nosniff"));
+        if (underWay.incrementAndGet() > MAX_UNDER_WAY) {
+            underWay.decrementAndGet();
+            return HttpErrors.answer(
+                    Status.Code.RESOURCE_EXHAUSTED,
+                    "calls under way: more than " + MAX_UNDER_WAY + " (expected: at most " + MAX_UNDER_WAY + ")");
+        }
+        var unused = context.log().whenComplete().thenRun(underWay::decrementAndGet);
+        String credentials = BasicLogins.credentials(request);
+        if (credentials == null) {
+            return PermissionChecks.requireCheck(calls, context, service.serve(context, request));
+        }
+        return HttpResponse.of(logins.logIn(context, request, credentials)
+                .handle((proven, failure) -> failure == null
+                        ? PermissionChecks.requireCheck(calls, context, served(service, context, proven))
+                        : HttpErrors.answer(GrpcErrors.toGrpc(failure).getStatus())));
+    }
+}

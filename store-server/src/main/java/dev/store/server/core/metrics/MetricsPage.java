@@ -1,0 +1,92 @@
+package dev.store.server.core.metrics;
+
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessKind;
+import dev.store.raft.Replica;
+import dev.store.server.core.grpc.CallFigures;
+import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.grpc.NodeFigures;
+import dev.store.server.core.http.Calls;
+import dev.store.server.core.http.Guest;
+import dev.store.server.core.http.HttpErrors;
+import dev.store.server.core.http.Routes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** {@code /metrics}, for Prometheus. Nothing that makes it is loaded before somebody asks. */
+public final class MetricsPage implements Guest {
+    private static final Logger LOG = LoggerFactory.getLogger(MetricsPage.class);
+    private static final MediaType TEXT = MediaType.parse("text/plain; version=0.0.4; charset=utf-8");
+
+    private final Replica replica;
+    private final NodeFigures node;
+    private final CallFigures calls;
+    private final Refusals refusals = new Refusals();
+    private final List<Measured> more;
+    private @Nullable List<Measured> parts;
+    private @Nullable CompletableFuture<byte[]> underWay;
+
+    /**
+     * Makes the page.
+     *
+     * @param calls the calls that came
+     * @param more parts of this node that have figures too
+     */
+    public MetricsPage(Replica replica, NodeFigures node, CallFigures calls, Gate gate, List<Measured> more) {
+        this.replica = replica;
+        this.node = node;
+        this.calls = calls;
+        this.more = more;
+        gate.add(refusals);
+    }
+
+    @Override
+    public void open(Routes routes, Calls store) {
+        routes.add(
+                "/metrics",
+                AccessKind.ACCESS_KIND_CLUSTER,
+                AccessAction.ACCESS_ACTION_READ,
+                (context, request) -> request.method() == HttpMethod.GET
+                        ? HttpResponse.of(text().thenApply(text -> HttpResponse.of(HttpStatus.OK, TEXT, text)))
+                        : HttpErrors.notAllowed(HttpMethod.GET));
+    }
+
+    /**
+     * Whoever asks while others wait is answered with them, so that many who ask at once cost as much as one. It has a thread of its
+     * own, as it is wanted most when all others are busy.
+     */
+    private synchronized CompletableFuture<byte[]> text() {
+        if (underWay == null || underWay.isDone()) {
+            underWay = CompletableFuture.supplyAsync(this::make, task -> new Thread(task, "store-metrics").start());
+        }
+        return underWay;
+    }
+
+    private byte[] make() {
+        Figures figures = new Figures();
+        try {
+            parts().forEach(part -> part.measure(figures));
+            return figures.text();
+        } catch (RuntimeException | Error e) {
+            LOG.error("no figures for /metrics", e);
+            throw e;
+        }
+    }
+
+    private synchronized List<Measured> parts() {
+        if (parts == null) {
+            parts = new ArrayList<>(List.of(
+                    new MemberFigures(replica, node), new CallsByMethod(calls), refusals, new ProcessFigures()));
+            parts.addAll(more);
+        }
+        return parts;
+    }
+}

@@ -1,0 +1,31 @@
+package dev.store.server.core.metrics;
+
+import io.prometheus.metrics.instrumentation.jvm.JvmBufferPoolMetrics;
+import io.prometheus.metrics.instrumentation.jvm.JvmGarbageCollectorMetrics;
+import io.prometheus.metrics.instrumentation.jvm.JvmMemoryMetrics;
+import io.prometheus.metrics.instrumentation.jvm.JvmRuntimeInfoMetric;
+import io.prometheus.metrics.instrumentation.jvm.JvmThreadsMetrics;
+import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+
+/** The process and its JVM, in the names that dashboards for Java know. */
+final class ProcessFigures implements Measured {
+    /** Is among the lines for dashboards of etcd. */
+    private static final String TOLD_FOR_ETCD = "process_resident_memory_bytes";
+
+    private final PrometheusRegistry registry = new PrometheusRegistry();
+
+    ProcessFigures() {
+        JvmRuntimeInfoMetric.builder().register(registry);
+        JvmMemoryMetrics.builder().register(registry);
+        JvmBufferPoolMetrics.builder().register(registry);
+        JvmGarbageCollectorMetrics.builder().register(registry);
+        JvmThreadsMetrics.builder().register(registry);
+        ProcessMetrics.builder().register(registry);
+    }
+
+    @Override
+    public void measure(Figures figures) {
+        figures.add(registry.scrape(name -> !name.equals(TOLD_FOR_ETCD)));
+    }
+}

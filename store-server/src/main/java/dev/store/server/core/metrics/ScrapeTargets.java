@@ -1,0 +1,126 @@
+package dev.store.server.core.metrics;
+
+import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.HttpRequest;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.common.QueryParams;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.v1.DiscoveryGrpc;
+import dev.store.api.v1.DiscoveryGrpc.DiscoveryBlockingStub;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceRef;
+import dev.store.api.v1.InstanceState;
+import dev.store.api.v1.ListServicesRequest;
+import dev.store.api.v1.ListServicesResponse;
+import dev.store.api.v1.ResolveRequest;
+import dev.store.api.v1.ResolveResponse;
+import dev.store.api.v1.ServiceSummary;
+import dev.store.server.core.http.Calls;
+import dev.store.server.core.http.Guest;
+import dev.store.server.core.http.HttpErrors;
+import dev.store.server.core.http.LargeBodies;
+import dev.store.server.core.http.Routes;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * {@code /sd/prometheus}: where Prometheus finds the instances of services, by its {@code http_sd_configs}. Also those that are
+ * critical, unless it wants only the others: what is down is to be seen.
+ */
+public final class ScrapeTargets implements Guest {
+    private static final String PATH = "/sd/prometheus";
+    private static final Set<String> PARAMETERS = new TreeSet<>(Set.of("namespace", "service", "tag", "passing"));
+    private static final int PAGE = 1_000;
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    @Override
+    public void open(Routes routes, Calls store) {
+        routes.add(PATH, (context, request) -> answer(context, request, store));
+    }
+
+    private static HttpResponse answer(ServiceRequestContext context, HttpRequest request, Calls store) {
+        if (request.method() != HttpMethod.GET) {
+            return HttpErrors.notAllowed(HttpMethod.GET);
+        }
+        QueryParams wanted = context.queryParams();
+        for (String name : wanted.names()) {
+            if (!PARAMETERS.contains(name)) {
+                return invalid("parameter: " + name + " (expected: one of " + String.join(", ", PARAMETERS) + ")");
+            }
+        }
+        String passing = wanted.get("passing", "false");
+        if (!Set.of("true", "false", "").contains(passing)) {
+            return invalid("passing: " + passing + " (expected: true or false)");
+        }
+        // Made in the name of who asks, so that he sees what he may see.
+        DiscoveryBlockingStub services = DiscoveryGrpc.newBlockingStub(store.by(context));
+        return HttpResponse.of(LargeBodies.gather(
+                        context,
+                        () -> CompletableFuture.supplyAsync(
+                                () -> answer(context, services.withDeadlineAfter(PATIENCE), !passing.equals("false")),
+                                context.blockingTaskExecutor()))
+                .exceptionally(failure -> HttpErrors.answer(
+                        GrpcErrors.toGrpc(GrpcErrors.unwrap(failure)).getStatus())));
+    }
+
+    private static HttpResponse invalid(String message) {
+        return HttpErrors.answer(Status.Code.INVALID_ARGUMENT, message);
+    }
+
+    private static HttpResponse answer(ServiceRequestContext context, DiscoveryBlockingStub services, boolean passing) {
+        QueryParams wanted = context.queryParams();
+        String namespace = wanted.get("namespace", "");
+        TargetGroups groups = new TargetGroups(namespace.isEmpty() ? "default" : namespace);
+        List<String> names = wanted.getAll("service");
+        for (String service : names.isEmpty() ? all(services, namespace) : names) {
+            groups.add(instances(services, namespace, service, wanted.getAll("tag")), passing);
+        }
+        HttpData json = HttpData.wrap(groups.json());
+        LargeBodies.need(context, json.length());
+        return LargeBodies.send(context, MediaType.JSON, json);
+    }
+
+    /** In pages, as there may be more than one answer can hold. */
+    private static List<InstanceState> instances(
+            DiscoveryBlockingStub services, String namespace, String service, List<String> tags) {
+        List<InstanceState> found = new ArrayList<>();
+        ResolveRequest.Builder request = ResolveRequest.newBuilder()
+                .setNamespace(namespace)
+                .setService(service)
+                .addAllTags(tags)
+                .setEvery(true)
+                .setLimit(PAGE);
+        ResolveResponse page;
+        do {
+            page = services.resolve(request.build());
+            found.addAll(page.getInstancesList());
+            if (page.getMore()) {
+                Instance last = found.get(found.size() - 1).getInstance();
+                request.setAfter(
+                        InstanceRef.newBuilder().setNode(last.getNode()).setId(last.getId()));
+            }
+        } while (page.getMore());
+        return found;
+    }
+
+    private static List<String> all(DiscoveryBlockingStub services, String namespace) {
+        List<String> names = new ArrayList<>();
+        ListServicesResponse page;
+        do {
+            page = services.listServices(ListServicesRequest.newBuilder()
+                    .setNamespace(namespace)
+                    .setAfter(names.isEmpty() ? "" : names.get(names.size() - 1))
+                    .build());
+            page.getServicesList().stream().map(ServiceSummary::getService).forEach(names::add);
+        } while (page.getMore());
+        return names;
+    }
+}

@@ -1,0 +1,131 @@
+package dev.store.server.core.metrics;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceState;
+import dev.store.api.v1.Port;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Instances as Prometheus' {@code http_sd} wants them: each a group with its address and, for relabeling, all that is known of it.
+ *
+ * <p>What an instance says in its metadata under {@code prometheus_port}, {@code prometheus_path} and {@code prometheus_scheme} is
+ * where its figures are; else they are at its port named {@code metrics}, or its first one.
+ */
+final class TargetGroups {
+    private static final String META = "__meta_store_";
+
+    private final String namespace;
+    private final ByteArrayOutputStream text = new ByteArrayOutputStream();
+    private final JsonGenerator json;
+
+    TargetGroups(String namespace) {
+        this.namespace = namespace;
+        try {
+            json = new JsonFactory().createGenerator(text);
+            json.writeStartArray();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** @param passing leaves out the others */
+    void add(List<InstanceState> instances, boolean passing) {
+        try {
+            for (InstanceState each : instances) {
+                if (passing && each.getStatus() != HealthStatus.HEALTH_STATUS_PASSING) {
+                    continue;
+                }
+                json.writeStartObject();
+                json.writeArrayFieldStart("targets");
+                json.writeString(target(each.getInstance()));
+                json.writeEndArray();
+                json.writeObjectFieldStart("labels");
+                for (Map.Entry<String, String> label : labels(each).entrySet()) {
+                    json.writeStringField(label.getKey(), label.getValue());
+                }
+                json.writeEndObject();
+                json.writeEndObject();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    byte[] json() {
+        try {
+            json.writeEndArray();
+            json.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return text.toByteArray();
+    }
+
+    static String target(Instance instance) {
+        String host =
+                instance.getAddress().contains(":") && !instance.getAddress().startsWith("[")
+                        ? "[" + instance.getAddress() + "]"
+                        : instance.getAddress();
+        String port = port(instance);
+        return port.isEmpty() ? host : host + ":" + port;
+    }
+
+    private static String port(Instance instance) {
+        String said = instance.getMetadataOrDefault("prometheus_port", "");
+        String wanted = said.isEmpty() ? "metrics" : said;
+        for (Port port : instance.getPortsList()) {
+            if (port.getName().equals(wanted)) {
+                return String.valueOf(port.getNumber());
+            }
+        }
+        if (said.matches("[0-9]{1,5}")) {
+            return said;
+        }
+        return instance.getPortsCount() == 0
+                ? ""
+                : String.valueOf(instance.getPorts(0).getNumber());
+    }
+
+    private Map<String, String> labels(InstanceState state) {
+        Instance instance = state.getInstance();
+        Map<String, String> labels = new TreeMap<>();
+        // First, so that what else has such a name counts.
+        new TreeMap<>(instance.getMetadataMap())
+                .forEach(
+                        (name, value) -> labels.put(META + "metadata_" + name.replaceAll("[^A-Za-z0-9_]", "_"), value));
+        labels.put(META + "namespace", namespace);
+        labels.put(META + "service", instance.getService());
+        labels.put(META + "node", instance.getNode());
+        labels.put(META + "id", instance.getId());
+        labels.put(META + "address", instance.getAddress());
+        labels.put(
+                META + "status",
+                state.getStatus().name().replace("HEALTH_STATUS_", "").toLowerCase(Locale.ROOT));
+        labels.put(META + "draining", String.valueOf(instance.getDraining()));
+        labels.put(META + "version", instance.getVersion());
+        labels.put(META + "zone", instance.getZone());
+        labels.put(META + "region", instance.getRegion());
+        // Between commas, so that a pattern finds a whole tag.
+        labels.put(
+                META + "tags",
+                instance.getTagsCount() == 0 ? "" : "," + String.join(",", instance.getTagsList()) + ",");
+        put(labels, "__metrics_path__", instance.getMetadataOrDefault("prometheus_path", ""));
+        put(labels, "__scheme__", instance.getMetadataOrDefault("prometheus_scheme", ""));
+        return labels;
+    }
+
+    private static void put(Map<String, String> labels, String name, String value) {
+        if (!value.isEmpty()) {
+            labels.put(name, value);
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package dev.store.server.core.peer;
+
+import dev.store.api.Limits;
+import dev.store.raft.MemberCalls;
+import dev.store.raft.Members;
+import dev.store.server.core.grpc.GrpcPort;
+import dev.store.server.core.grpc.SocketBuffers;
+import dev.store.server.settings.Endpoint;
+import dev.store.server.settings.PeerSettings;
+import dev.store.server.core.tls.NodeTls;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslContext;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Reaches other members over gRPC, with one connection for each endpoint. */
+public final class GrpcMembers implements Members, AutoCloseable {
+    /** The largest result of a write, and the fields around it. */
+    private static final int MAX_ANSWER_BYTES = Limits.ETCD_RESULT_BYTES + 4 * 1024 * 1024;
+
+    private static final long KEEPALIVE_SECONDS = GrpcPort.MEMBERS_PING.toSeconds();
+
+    private final EventLoopGroup eventLoops;
+    private final ClusterGuard guard;
+    private final PeerSettings patience;
+    private final @Nullable NodeTls tls;
+    private final Map<String, Peer> peers = new ConcurrentHashMap<>();
+
+    /**
+     * Reaches nobody yet.
+     *
+     * @param tls null without encryption
+     */
+    public GrpcMembers(EventLoopGroup eventLoops, ClusterGuard guard, PeerSettings patience, @Nullable NodeTls tls) {
+        this.eventLoops = eventLoops;
+        this.guard = guard;
+        this.patience = patience;
+        this.tls = tls;
+        if (tls != null) {
+            // Calls under way end on the old connections.
+            tls.whenRevoked(() -> retain(Set.of()));
+        }
+    }
+
+    @Override
+    public @Nullable NodeTls tls() {
+        return tls;
+    }
+
+    @Override
+    public MemberCalls at(String clientEndpoint) {
+        return peer(clientEndpoint).calls;
+    }
+
+    @Override
+    public void disconnect(String clientEndpoint) {
+        Peer gone = peers.remove(clientEndpoint);
+        if (gone != null) {
+            gone.calls.close();
+            gone.channel.shutdown();
+        }
+    }
+
+    /** The connection to a member, for calls of members beside those of {@link MemberCalls}; names this cluster. */
+    public Channel channel(String clientEndpoint) {
+        ManagedChannel channel = peer(clientEndpoint).channel;
+        return ClientInterceptors.intercept(channel, new ClientInterceptor() {
+            @Override
+            public <Q, A> ClientCall<Q, A> interceptCall(
+                    MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+                return next.newCall(method, options.withCallCredentials(guard));
+            }
+        });
+    }
+
+    /** Lets in calls of members of this cluster only. */
+    public ClusterGuard guard() {
+        return guard;
+    }
+
+    /** Closes the connections to endpoints that no member has any more. */
+    public void retain(Set<String> clientEndpoints) {
+        peers.keySet().stream()
+                .filter(endpoint -> !clientEndpoints.contains(endpoint))
+                .toList()
+                .forEach(this::disconnect);
+    }
+
+    @Override
+    public void close() {
+        peers.values().forEach(peer -> peer.channel.shutdownNow());
+        peers.clear();
+        if (tls != null) {
+            tls.close();
+        }
+    }
+
+    private Peer peer(String clientEndpoint) {
+        Peer peer = peers.computeIfAbsent(clientEndpoint, this::connect);
+        peer.redial.look();
+        return peer;
+    }
+
+    private Peer connect(String clientEndpoint) {
+        ManagedChannel channel = dial(clientEndpoint);
+        return new Peer(
+                channel,
+                new RemoteMember(clientEndpoint, channel, guard, patience, eventLoops.next()),
+                new Redial(channel, System::nanoTime));
+    }
+
+    /** Returns a new channel to a member's client port, which the caller must shut down. */
+    public ManagedChannel dial(String clientEndpoint) {
+        Endpoint endpoint = Endpoint.parse(clientEndpoint);
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
+                .eventLoopGroup(eventLoops)
+                .channelType(NioSocketChannel.class)
+                .withOption(ChannelOption.ALLOCATOR, SocketBuffers.ofProcess())
+                // The JVM's proxy settings are meant for identity providers and collectors, not for members.
+                .proxyDetector(address -> null)
+                .directExecutor()
+                .maxInboundMessageSize(MAX_ANSWER_BYTES)
+                .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+                .disableRetry();
+        SslContext encryption = tls == null ? null : tls.dialing();
+        return (encryption == null ? builder.usePlaintext() : builder.sslContext(encryption)).build();
+    }
+
+    private record Peer(ManagedChannel channel, RemoteMember calls, Redial redial) {}
+}

@@ -1,0 +1,141 @@
+package dev.store.server.core.peer;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.StatusRequest;
+import dev.store.api.v1.StatusResponse;
+import dev.store.raft.MemberCalls;
+import dev.store.raft.Standing;
+import dev.store.raft.v1.Command;
+import dev.store.raft.v1.CommandResult;
+import dev.store.raft.v1.KeepAliveReply;
+import dev.store.raft.v1.MembershipChange;
+import dev.store.raft.v1.StateHashes;
+import dev.store.raft.v1.TimeToLiveReply;
+import dev.store.server.core.grpc.Replies;
+import dev.store.server.core.peer.v1.ChangeMembershipResponse;
+import dev.store.server.core.peer.v1.FollowingRequest;
+import dev.store.server.core.peer.v1.FollowingResponse;
+import dev.store.server.core.peer.v1.KeepAliveRequest;
+import dev.store.server.core.peer.v1.MemberGrpc;
+import dev.store.server.core.peer.v1.Outcome;
+import dev.store.server.core.peer.v1.ReadIndexRequest;
+import dev.store.server.core.peer.v1.ReadIndexResponse;
+import dev.store.server.core.peer.v1.Request;
+import dev.store.server.core.peer.v1.StandingRequest;
+import dev.store.server.core.peer.v1.StandingResponse;
+import dev.store.server.core.peer.v1.StateHashesRequest;
+import dev.store.server.core.peer.v1.TimeToLiveRequest;
+import dev.store.server.core.peer.v1.TransferLeadershipRequest;
+import dev.store.server.core.peer.v1.TransferLeadershipResponse;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+
+/** Serves this member's side of the calls between members. */
+public final class MemberService extends MemberGrpc.MemberImplBase {
+    private final MemberCalls calls;
+    private final UnaryOperator<StatusResponse> figures;
+
+    /**
+     * Makes the service.
+     *
+     * @param figures adds what the process knows to a status
+     */
+    public MemberService(MemberCalls calls, UnaryOperator<StatusResponse> figures) {
+        this.calls = calls;
+        this.figures = figures;
+    }
+
+    @Override
+    public void propose(Command request, StreamObserver<CommandResult> call) {
+        Replies.answer(call, () -> calls.propose(request));
+    }
+
+    @Override
+    public void readIndex(ReadIndexRequest request, StreamObserver<ReadIndexResponse> call) {
+        Replies.answer(call, () -> readIndex(request));
+    }
+
+    private CompletableFuture<ReadIndexResponse> readIndex(ReadIndexRequest request) {
+        return calls.readIndex(new Standing(request.getMember(), request.getTerm()))
+                .thenApply(
+                        index -> ReadIndexResponse.newBuilder().setIndex(index).build());
+    }
+
+    @Override
+    public void standing(StandingRequest request, StreamObserver<StandingResponse> call) {
+        Replies.answer(call, this::standing);
+    }
+
+    private CompletableFuture<StandingResponse> standing() {
+        return calls.standing().thenApply(standing -> StandingResponse.newBuilder()
+                .setMember(standing.member())
+                .setTerm(standing.term())
+                .build());
+    }
+
+    /** Serves a request from a {@link ForwardingService} as its unary method would. */
+    public CompletableFuture<Outcome.Builder> serve(Request request) {
+        Outcome.Builder outcome = Outcome.newBuilder();
+        return switch (request.getKindCase()) {
+            case COMMAND -> calls.propose(request.getCommand()).thenApply(outcome::setResult);
+            case READ_INDEX -> readIndex(request.getReadIndex()).thenApply(outcome::setReadIndex);
+            case STANDING -> standing().thenApply(outcome::setStanding);
+            case KIND_NOT_SET ->
+                CompletableFuture.failedFuture(new StoreException(
+                        ErrorCode.UNIMPLEMENTED, "this member does not know the kind of the request"));
+        };
+    }
+
+    @Override
+    public void following(FollowingRequest request, StreamObserver<FollowingResponse> call) {
+        Replies.answer(call, () -> calls.following().thenApply(following -> FollowingResponse.newBuilder()
+                .setMember(following.member())
+                .setTerm(following.term())
+                .setLeader(following.leader())
+                .setSilentMs(following.silentMs())
+                .setLastTerm(following.lastTerm())
+                .setLastIndex(following.lastIndex())
+                .addAllMayStartEmpty(following.mayStartEmpty())
+                .build()));
+    }
+
+    @Override
+    public void keepAlive(KeepAliveRequest request, StreamObserver<KeepAliveReply> call) {
+        Replies.answer(call, () -> calls.keepAlive(request.getNamespace(), request.getLeaseIdsList()));
+    }
+
+    @Override
+    public void timeToLive(TimeToLiveRequest request, StreamObserver<TimeToLiveReply> call) {
+        Replies.answer(call, () -> calls.timeToLive(request.getNamespace(), request.getLeaseId()));
+    }
+
+    @Override
+    public void changeMembership(MembershipChange request, StreamObserver<ChangeMembershipResponse> call) {
+        Replies.answer(call, () -> calls.changeMembership(request)
+                .thenApply(done -> ChangeMembershipResponse.getDefaultInstance()));
+    }
+
+    @Override
+    public void transferLeadership(TransferLeadershipRequest request, StreamObserver<TransferLeadershipResponse> call) {
+        Replies.answer(call, () -> calls.transferLeadership(request.getAsker(), request.getName())
+                .thenApply(leader -> TransferLeadershipResponse.newBuilder()
+                        .setLeader(leader)
+                        .build()));
+    }
+
+    @Override
+    public void status(StatusRequest request, StreamObserver<StatusResponse> call) {
+        // Members of older versions look for the id in the log where others are told the name.
+        Replies.answer(call, () -> calls.status()
+                .thenCombine(calls.standing(), (status, standing) -> figures.apply(status).toBuilder()
+                        .setName(standing.member())
+                        .build()));
+    }
+
+    @Override
+    public void stateHashes(StateHashesRequest request, StreamObserver<StateHashes> call) {
+        Replies.answer(call, calls::stateHashes);
+    }
+}

@@ -1,0 +1,61 @@
+package dev.store.server.core.peer;
+
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has a member dialed again soon when there is a call for it. gRPC waits longer after each attempt that failed, up to two
+ * minutes: so long a member that comes back after a while could not be asked how it stands, nor be forwarded anything as the
+ * leader.
+ *
+ * <p>Also gives up a connection attempt that hangs. gRPC waits without a limit for a peer that accepts a connection and never
+ * responds, and does not resolve its name again meanwhile.
+ */
+final class Redial {
+    static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    static final long CONNECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final ManagedChannel channel;
+    private final LongSupplier nanoTime;
+    private final AtomicLong lastAt;
+    /** Since when calls have found the channel without a connection; null while it has one. */
+    private volatile @Nullable Long unconnectedSince;
+
+    Redial(ManagedChannel channel, LongSupplier nanoTime) {
+        this.channel = channel;
+        this.nanoTime = nanoTime;
+        this.lastAt = new AtomicLong(nanoTime.getAsLong());
+    }
+
+    /** To be called before each call. */
+    void look() {
+        ConnectivityState state = channel.getState(false);
+        Long since = unconnectedSince;
+        if (state != ConnectivityState.TRANSIENT_FAILURE && state != ConnectivityState.CONNECTING) {
+            if (since != null) {
+                unconnectedSince = null;
+            }
+            return;
+        }
+        long last = lastAt.get();
+        long now = nanoTime.getAsLong();
+        if (since == null) {
+            unconnectedSince = now;
+        }
+        if (now - last < PAUSE_NANOS || !lastAt.compareAndSet(last, now)) {
+            return;
+        }
+        if (since != null && now - since >= CONNECT_TIMEOUT_NANOS) {
+            unconnectedSince = now;
+            // Drops the attempt and the resolved addresses; the next call starts afresh.
+            channel.enterIdle();
+        } else if (state == ConnectivityState.TRANSIENT_FAILURE) {
+            channel.resetConnectBackoff();
+        }
+    }
+}

@@ -1,0 +1,221 @@
+package dev.store.server.core.peer;
+
+import com.google.common.util.concurrent.FutureCallback;
+import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.ListenableFuture;
+import com.google.common.util.concurrent.MoreExecutors;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.StatusRequest;
+import dev.store.api.v1.StatusResponse;
+import dev.store.raft.Following;
+import dev.store.raft.MemberCalls;
+import dev.store.raft.Standing;
+import dev.store.raft.v1.Asker;
+import dev.store.raft.v1.Command;
+import dev.store.raft.v1.CommandResult;
+import dev.store.raft.v1.KeepAliveReply;
+import dev.store.raft.v1.MembershipChange;
+import dev.store.raft.v1.StateHashes;
+import dev.store.raft.v1.TimeToLiveReply;
+import dev.store.server.core.peer.v1.FollowingRequest;
+import dev.store.server.core.peer.v1.ForwardingGrpc;
+import dev.store.server.core.peer.v1.KeepAliveRequest;
+import dev.store.server.core.peer.v1.MemberGrpc;
+import dev.store.server.core.peer.v1.Outcome;
+import dev.store.server.core.peer.v1.ReadIndexRequest;
+import dev.store.server.core.peer.v1.ReadIndexResponse;
+import dev.store.server.core.peer.v1.Request;
+import dev.store.server.core.peer.v1.StandingRequest;
+import dev.store.server.core.peer.v1.StandingResponse;
+import dev.store.server.core.peer.v1.StateHashesRequest;
+import dev.store.server.core.peer.v1.TimeToLiveRequest;
+import dev.store.server.core.peer.v1.TransferLeadershipRequest;
+import dev.store.server.core.peer.v1.TransferLeadershipResponse;
+import dev.store.server.settings.PeerSettings;
+import io.grpc.ManagedChannel;
+import io.netty.channel.EventLoop;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Another member. Errors that the member itself reports arrive unchanged; those of the connection become one of two: the
+ * call surely did nothing ({@code UNREACHABLE}), or it may have ({@code OUTCOME_UNKNOWN}).
+ */
+final class RemoteMember implements MemberCalls {
+    /** Membership changes wait for a learner to catch up, and transfers for an election. */
+    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(60);
+
+    private final String endpoint;
+    private final MemberGrpc.MemberFutureStub stub;
+    private final PeerSettings timeouts;
+    private final Forwarder writes;
+
+    /** Reads have their own stream, with their own timeout, so that they do not queue behind commands. */
+    private final Forwarder reads;
+
+    RemoteMember(String endpoint, ManagedChannel channel, ClusterGuard guard, PeerSettings timeouts, EventLoop loop) {
+        this.endpoint = endpoint;
+        this.stub = MemberGrpc.newFutureStub(channel)
+                .withInterceptors(new OwnContext())
+                .withCallCredentials(guard);
+        this.timeouts = timeouts;
+        ForwardingGrpc.ForwardingStub streams = ForwardingGrpc.newStub(channel)
+                .withInterceptors(new OwnContext())
+                .withCallCredentials(guard);
+        this.writes = new Forwarder(() ->
+                new ForwardingStream(endpoint, streams, loop, timeouts.proposeTimeout(), ErrorCode.OUTCOME_UNKNOWN));
+        this.reads = new Forwarder(
+                () -> new ForwardingStream(endpoint, streams, loop, timeouts.readTimeout(), ErrorCode.UNREACHABLE));
+    }
+
+    /** Closes the long-lived calls to this member. Requests in flight still get their results. */
+    void close() {
+        writes.close();
+        reads.close();
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> propose(Command command) {
+        CompletableFuture<Outcome> streamed =
+                writes.trySend(Request.newBuilder().setCommand(command));
+        return streamed != null
+                ? streamed.thenApply(Outcome::getResult)
+                : changing(within(timeouts.proposeTimeout()).propose(command), Function.identity());
+    }
+
+    @Override
+    public CompletableFuture<Long> readIndex(Standing asker) {
+        ReadIndexRequest request = ReadIndexRequest.newBuilder()
+                .setMember(asker.member())
+                .setTerm(asker.term())
+                .build();
+        CompletableFuture<Outcome> streamed = reads.trySend(Request.newBuilder().setReadIndex(request));
+        return streamed != null
+                ? streamed.thenApply(outcome -> outcome.getReadIndex().getIndex())
+                : reading(within(timeouts.readTimeout()).readIndex(request), ReadIndexResponse::getIndex);
+    }
+
+    @Override
+    public CompletableFuture<Standing> standing() {
+        StandingRequest request = StandingRequest.getDefaultInstance();
+        CompletableFuture<Outcome> streamed = reads.trySend(Request.newBuilder().setStanding(request));
+        return streamed != null
+                ? streamed.thenApply(outcome -> toStanding(outcome.getStanding()))
+                : reading(within(timeouts.readTimeout()).standing(request), RemoteMember::toStanding);
+    }
+
+    private static Standing toStanding(StandingResponse response) {
+        return new Standing(response.getMember(), response.getTerm());
+    }
+
+    @Override
+    public CompletableFuture<Following> following() {
+        return reading(
+                within(timeouts.readTimeout()).following(FollowingRequest.getDefaultInstance()),
+                answer -> new Following(
+                        answer.getMember(),
+                        answer.getTerm(),
+                        answer.getLeader(),
+                        answer.getSilentMs(),
+                        answer.getLastTerm(),
+                        answer.getLastIndex(),
+                        answer.getMayStartEmptyList()));
+    }
+
+    @Override
+    public CompletableFuture<KeepAliveReply> keepAlive(String namespace, List<Long> leaseIds) {
+        KeepAliveRequest request = KeepAliveRequest.newBuilder()
+                .setNamespace(namespace)
+                .addAllLeaseIds(leaseIds)
+                .build();
+        return changing(within(timeouts.readTimeout()).keepAlive(request), Function.identity());
+    }
+
+    @Override
+    public CompletableFuture<TimeToLiveReply> timeToLive(String namespace, long leaseId) {
+        TimeToLiveRequest request = TimeToLiveRequest.newBuilder()
+                .setNamespace(namespace)
+                .setLeaseId(leaseId)
+                .build();
+        return reading(within(timeouts.readTimeout()).timeToLive(request), Function.identity());
+    }
+
+    @Override
+    public CompletableFuture<Void> changeMembership(MembershipChange change) {
+        CompletableFuture<Boolean> done = changing(within(CHANGE_TIMEOUT).changeMembership(change), answer -> true);
+        return done.thenAccept(ok -> {});
+    }
+
+    @Override
+    public CompletableFuture<String> transferLeadership(Asker asker, String name) {
+        TransferLeadershipRequest request = TransferLeadershipRequest.newBuilder()
+                .setName(name)
+                .setAsker(asker)
+                .build();
+        return changing(within(CHANGE_TIMEOUT).transferLeadership(request), TransferLeadershipResponse::getLeader);
+    }
+
+    @Override
+    public CompletableFuture<StatusResponse> status() {
+        return reading(
+                within(timeouts.statusTimeout()).status(StatusRequest.getDefaultInstance()), Function.identity());
+    }
+
+    @Override
+    public CompletableFuture<StateHashes> stateHashes() {
+        return reading(
+                within(timeouts.statusTimeout()).stateHashes(StateHashesRequest.getDefaultInstance()),
+                Function.identity());
+    }
+
+    private MemberGrpc.MemberFutureStub within(Duration timeout) {
+        return stub.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private <A, T> CompletableFuture<T> changing(ListenableFuture<A> call, Function<A, T> answer) {
+        return future(call, answer, ErrorCode.OUTCOME_UNKNOWN);
+    }
+
+    private <A, T> CompletableFuture<T> reading(ListenableFuture<A> call, Function<A, T> answer) {
+        return future(call, answer, ErrorCode.UNREACHABLE);
+    }
+
+    private <A, T> CompletableFuture<T> future(ListenableFuture<A> call, Function<A, T> answer, ErrorCode ifLost) {
+        CompletableFuture<T> future = new CompletableFuture<>();
+        FutureCallback<A> callback = new FutureCallback<>() {
+            @Override
+            public void onSuccess(@Nullable A result) {
+                future.complete(answer.apply(Objects.requireNonNull(result, "result")));
+            }
+
+            @Override
+            public void onFailure(Throwable failure) {
+                future.completeExceptionally(error(failure, ifLost));
+            }
+        };
+        Futures.addCallback(call, callback, MoreExecutors.directExecutor());
+        return future;
+    }
+
+    private StoreException error(Throwable failure, ErrorCode ifLost) {
+        StoreException error = GrpcErrors.fromGrpc(failure);
+        boolean lost =
+                switch (error.code()) {
+                    case CONNECTION_LOST, DEADLINE_EXCEEDED, CANCELED -> true;
+                    default -> false;
+                };
+        ErrorCode code = lost ? ifLost : error.code();
+        String message = code == error.code() && code != ErrorCode.UNREACHABLE
+                ? String.valueOf(error.getMessage())
+                : "member at " + endpoint + ": " + error.getMessage();
+        return new StoreException(code, message, Map.copyOf(error.details()), null);
+    }
+}

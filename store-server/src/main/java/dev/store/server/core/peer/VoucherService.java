@@ -1,0 +1,23 @@
+package dev.store.server.core.peer;
+
+import dev.store.server.core.peer.v1.VouchRequest;
+import dev.store.server.core.peer.v1.VouchResponse;
+import dev.store.server.core.peer.v1.VoucherGrpc;
+import io.grpc.stub.StreamObserver;
+
+/** Tells other members which calls are this one's. */
+public final class VoucherService extends VoucherGrpc.VoucherImplBase {
+    private final ClusterGuard guard;
+
+    public VoucherService(ClusterGuard guard) {
+        this.guard = guard;
+    }
+
+    @Override
+    public void vouch(VouchRequest request, StreamObserver<VouchResponse> call) {
+        call.onNext(VouchResponse.newBuilder()
+                .setOwn(guard.isOwn(request.getProofHash().toByteArray()))
+                .build());
+        call.onCompleted();
+    }
+}

@@ -1,0 +1,99 @@
+package dev.store.server.core.quota;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
+import dev.store.api.v1.Put;
+import dev.store.api.v1.Txn;
+import dev.store.api.v1.TxnOp;
+import dev.store.raft.keyspace.KeyRange;
+import dev.store.raft.keyspace.KeyRecord;
+import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.keyspace.RecordKey;
+import dev.store.raft.keyspace.RecordKind;
+import dev.store.raft.keyspace.Scope;
+import dev.store.raft.v1.BarrierRecord;
+import dev.store.raft.v1.ConfigRecord;
+import dev.store.raft.v1.InstanceRecord;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The writes of records that a quota must not block, because a team needs them to free space or to keep traffic away from a failing
+ * instance. Each depends on something that the quota has already admitted, so none lets a namespace grow without bound.
+ */
+final class Exemptions {
+    /** Enough for the reason that Consul's maintenance mode stores. */
+    private static final int DRAIN_BYTES = 4_096;
+
+    private Exemptions() {}
+
+    /** Whether a put is none of the tenant's writes: access control, quotas, and records that only note the revision of a deletion. */
+    static boolean isBookkeeping(Put put) {
+        return put.getKeepValue()
+                || switch (kind(put)) {
+                    case USER, ROLE, TOKEN, LOGIN, ACCESS_MODE, QUOTA, ORIGIN -> true;
+                    default -> false;
+                };
+    }
+
+    /** Whether a transaction deletes configuration entries, which it does by writing a last version of each. */
+    static boolean deletesConfiguration(Txn txn) {
+        List<Put> puts = txn.getThenList().stream()
+                .filter(TxnOp::hasPut)
+                .map(TxnOp::getPut)
+                .toList();
+        long deleted = puts.stream()
+                .filter(put -> kind(put) == RecordKind.CONFIG
+                        && parse(ConfigRecord.parser(), put.getValue()).getDeleted())
+                .count();
+        // A canary release of a deleted entry also writes a record that is marked as deleted, and a third one for its
+        // rule.
+        return deleted > 0
+                && puts.size() == 2 * deleted
+                && puts.stream().noneMatch(put -> kind(put) == RecordKind.CONFIG_GRAY);
+    }
+
+    /**
+     * Whether a put passes although the namespace has no room for it.
+     *
+     * @param present the record that it replaces; null if there is none
+     */
+    static boolean passesWhenFull(Scope scope, Put put, @Nullable KeyRecord present, KeyspaceView view) {
+        return switch (kind(put)) {
+            case CHECK -> true;
+            case INSTANCE -> present != null && startsDraining(present.value(), put.getValue());
+            case CONFIG_POLICY -> hasEntries(scope, RecordKey.parts(put.getKey(), 2), view);
+            case BARRIER -> parse(BarrierRecord.parser(), put.getValue()).hasOpenBarrier();
+            default -> false;
+        };
+    }
+
+    private static boolean startsDraining(ByteString before, ByteString after) {
+        return after.size() - before.size() <= DRAIN_BYTES
+                && !parse(InstanceRecord.parser(), before).getInstance().getDraining()
+                && parse(InstanceRecord.parser(), after).getInstance().getDraining();
+    }
+
+    /** @param target a group and the name of an entry, which is empty for the whole group */
+    private static boolean hasEntries(Scope scope, List<String> target, KeyspaceView view) {
+        ByteString prefix = target.get(1).isEmpty()
+                ? RecordKey.of(RecordKind.CONFIG, target.get(0))
+                : RecordKey.of(RecordKind.CONFIG, target.get(0), target.get(1));
+        try (KeyspaceView.KeyCursor entries = view.scan(KeyRange.prefix(scope.key(prefix)), 0)) {
+            return entries.next();
+        }
+    }
+
+    private static RecordKind kind(Put put) {
+        return RecordKind.of(put.getKey().byteAt(0)).orElseThrow();
+    }
+
+    private static <T> T parse(Parser<T> parser, ByteString value) {
+        try {
+            return parser.parseFrom(value);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("a record cannot be parsed", e);
+        }
+    }
+}

@@ -1,0 +1,158 @@
+package dev.store.server.core.quota;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.Delete;
+import dev.store.api.v1.Put;
+import dev.store.api.v1.Txn;
+import dev.store.api.v1.TxnOp;
+import dev.store.raft.keyspace.KeyRange;
+import dev.store.raft.keyspace.KeyRecord;
+import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.keyspace.Requests;
+import dev.store.raft.keyspace.Scope;
+import dev.store.raft.keyspace.ScopedKey;
+import dev.store.raft.v1.Area;
+import dev.store.raft.v1.Command;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * How much a command may add to the usage of its namespace.
+ *
+ * <p>It is computed before the command is proposed, when the outcome of its compares is not known. So the branch of a transaction that
+ * adds more counts. In a nested transaction every put counts, and nothing is credited for what it deletes or shrinks.
+ */
+final class Growth {
+    /** Bounds the work for one command. Deletions beyond this many keys are not credited. */
+    private static final int MAX_SCANNED = 10_000;
+
+    private final Scope scope;
+    private final int leases;
+    private final List<Branch> branches = new ArrayList<>();
+    private boolean writes;
+
+    /**
+     * The operations of one outcome of a command.
+     *
+     * @param nested puts that may or may not run
+     */
+    private record Branch(List<Put> puts, List<Put> nested, List<Delete> deletes) {}
+
+    Growth(String namespace, Command command) {
+        scope = command.getArea() == Area.AREA_RECORDS ? Scope.records(namespace) : Scope.user(namespace);
+        leases = Math.max(0, command.getGrantsCount() + (command.hasGrantLease() ? 1 : 0) - command.getRevokesCount());
+        if (command.hasPut()) {
+            addBranch(List.of(TxnOp.newBuilder().setPut(command.getPut()).build()));
+        } else if (command.hasTxn() && !(isOfRecords() && Exemptions.deletesConfiguration(command.getTxn()))) {
+            addBranch(command.getTxn().getThenList());
+            addBranch(command.getTxn().getOtherwiseList());
+        }
+    }
+
+    private void addBranch(List<TxnOp> operations) {
+        Branch branch = new Branch(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        for (TxnOp operation : operations) {
+            if (operation.hasDelete()) {
+                branch.deletes.add(operation.getDelete());
+            } else {
+                addPuts(operation, operation.hasPut() ? branch.puts : branch.nested);
+            }
+        }
+        branches.add(branch);
+    }
+
+    private void addPuts(TxnOp operation, List<Put> puts) {
+        if (operation.hasTxn()) {
+            Txn txn = operation.getTxn();
+            txn.getThenList().forEach(inner -> addPuts(inner, puts));
+            txn.getOtherwiseList().forEach(inner -> addPuts(inner, puts));
+        } else if (operation.hasPut() && !(isOfRecords() && Exemptions.isBookkeeping(operation.getPut()))) {
+            writes = true;
+            if (!operation.getPut().getKeepValue()) {
+                puts.add(operation.getPut());
+            }
+        }
+    }
+
+    /** How many leases the command adds. */
+    int leases() {
+        return leases;
+    }
+
+    /** Whether the command counts against the write rate. One that only deletes does not. */
+    boolean isWrite() {
+        return writes || leases > 0;
+    }
+
+    /** An upper bound that needs no read: it assumes that all keys are new and that nothing is deleted. */
+    Size atMost() {
+        Size most = Size.NONE;
+        for (Branch branch : branches) {
+            Size sum = Size.NONE;
+            for (Put put : branch.puts) {
+                sum = sum.plus(size(put));
+            }
+            for (Put put : branch.nested) {
+                sum = sum.plus(size(put));
+            }
+            most = most.max(sum);
+        }
+        return most;
+    }
+
+    /** The net growth, given what is stored now. */
+    Size net(KeyspaceView view) {
+        Size most = Size.NONE;
+        for (Branch branch : branches) {
+            Size sum = Size.NONE;
+            for (Put put : branch.puts) {
+                sum = sum.plus(net(put, view));
+            }
+            for (Put put : branch.nested) {
+                sum = sum.plus(net(put, view).max(Size.NONE));
+            }
+            most = most.max(afterDeletions(sum, branch.deletes, view));
+        }
+        return most;
+    }
+
+    private Size net(Put put, KeyspaceView view) {
+        ByteString key = scope.key(put.getKey());
+        KeyRecord present = put.getAppendRevision() ? null : view.get(key, 0).orElse(null);
+        return isOfRecords() && Exemptions.passesWhenFull(scope, put, present, view)
+                ? Size.NONE
+                : size(put).minus(Size.of(key, present));
+    }
+
+    /** Subtracts the deleted keys, each once, and stops as soon as they make up for what is added. */
+    private Size afterDeletions(Size added, List<Delete> deletes, KeyspaceView view) {
+        Size left = added;
+        Set<ByteString> credited = new HashSet<>();
+        int scanned = 0;
+        for (Delete delete : deletes) {
+            KeyRange range = Requests.range(scope, delete.getKeys());
+            try (KeyspaceView.KeyCursor cursor = view.scan(range, 0)) {
+                while ((left.keys() > 0 || left.bytes() > 0) && scanned++ < MAX_SCANNED && cursor.next()) {
+                    if (credited.add(cursor.scopedKey())) {
+                        left = left.minus(Size.of(cursor.scopedKey(), cursor.keyRecord()));
+                    }
+                }
+            }
+        }
+        return left;
+    }
+
+    private static Size size(Put put) {
+        return new Size(
+                1,
+                put.getKey().size()
+                        + (put.getAppendRevision() ? Long.BYTES : 0L)
+                        + put.getValue().size());
+    }
+
+    private boolean isOfRecords() {
+        return scope.area() == ScopedKey.RECORD_AREA;
+    }
+}

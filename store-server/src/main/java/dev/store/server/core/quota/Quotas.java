@@ -1,0 +1,184 @@
+package dev.store.server.core.quota;
+
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.Quota;
+import dev.store.api.v1.ReadConsistency;
+import dev.store.api.v1.ReadOptions;
+import dev.store.raft.Replica;
+import dev.store.raft.access.AccessTable;
+import dev.store.raft.keyspace.AppliedListener;
+import dev.store.raft.keyspace.KeyEvent;
+import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.keyspace.RevisionEvents;
+import dev.store.raft.keyspace.ScopedKey;
+import dev.store.raft.lease.LeaseState;
+import dev.store.raft.v1.Command;
+import dev.store.server.core.grpc.Reads;
+import io.grpc.Context;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds namespaces to their limits. This member counts for itself what they have, so that nobody asks the leader; a namespace without
+ * limits costs a look at a table.
+ */
+public final class Quotas implements AppliedListener {
+    private static final Logger LOG = LoggerFactory.getLogger(Quotas.class);
+
+    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
+            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+            .build();
+
+    private final Replica replica;
+    private final Reads reads;
+    private final Executor background;
+    private final LongSupplier nanoClock;
+
+    /** Those with limits; replaced, never changed. */
+    private volatile Map<String, Tenant> tenants = Map.of();
+
+    /**
+     * Makes one that knows of no limits.
+     *
+     * @param background counts what a namespace has when it is given limits
+     */
+    public Quotas(Replica replica, Reads reads, Executor background, LongSupplier nanoClock) {
+        this.replica = replica;
+        this.reads = reads;
+        this.background = background;
+        this.nanoClock = nanoClock;
+    }
+
+    /** Takes over all limits that there are. */
+    synchronized void limit(Map<String, Quota> quotas) {
+        Map<String, Tenant> before = tenants;
+        Map<String, Tenant> after = new TreeMap<>();
+        List<Tenant> added = new ArrayList<>();
+        quotas.forEach((namespace, quota) -> {
+            Tenant known = before.get(namespace);
+            if (known == null) {
+                known = new Tenant(namespace, quota, nanoClock);
+                added.add(known);
+            }
+            known.limit(quota);
+            after.put(namespace, known);
+        });
+        tenants = after;
+        // From now on changes are told to them, so that none is missed while they are counted.
+        added.forEach(this::count);
+    }
+
+    Collection<Tenant> tenants() {
+        return tenants.values();
+    }
+
+    /** Counts a watch of a namespace; returns what takes it off again. Fails if there are too many. */
+    public Runnable watch(String namespace) {
+        Tenant tenant = tenants.get(namespace);
+        return tenant == null ? () -> {} : tenant.watch();
+    }
+
+    /** Counts the current gRPC call as a watch of a namespace until the call ends. Fails if there are too many. */
+    public void countCallAsWatch(String namespace) {
+        Runnable release = watch(namespace);
+        Context.current().addListener(ended -> release.run(), Runnable::run);
+    }
+
+    /** The check of a command before it is proposed, see {@link Replica#guard}; null if it passes. */
+    public @Nullable CompletableFuture<Void> check(Command command) {
+        Map<String, Tenant> limited = tenants;
+        if (limited.isEmpty() || command.getPrincipal().startsWith(AccessTable.SYSTEM_PREFIX)) {
+            return null;
+        }
+        String namespace = command.getNamespace().isEmpty() ? ScopedKey.DEFAULT_NAMESPACE : command.getNamespace();
+        Tenant tenant = limited.get(namespace);
+        if (tenant == null) {
+            return null;
+        }
+        try {
+            return check(tenant, new Growth(namespace, command));
+        } catch (StoreException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private @Nullable CompletableFuture<Void> check(Tenant tenant, Growth growth) {
+        if (!growth.isWrite()) {
+            return null;
+        }
+        tenant.demandRate();
+        if (growth.leases() > 0 && tenant.quota().getLeases() > 0) {
+            tenant.demandLeases(leases(tenant.namespace()), growth.leases());
+        }
+        if (tenant.hasRoom(growth.atMost())) {
+            return null;
+        }
+        // What the command replaces or deletes may make up for what it adds. The read must outlive a caller that has
+        // gone, because
+        // commands also clean up after such callers.
+        return reads.open(LOCAL)
+                .thenCompose(view ->
+                        reads.pool().submit(() -> growth.net(view)).whenComplete((net, failure) -> view.close()))
+                .thenAccept(tenant::demandRoom);
+    }
+
+    /** How many leases namespaces have; those without any are not named. */
+    Map<String, Long> leases() {
+        return replica.leases().stream().collect(Collectors.groupingBy(LeaseState::namespace, Collectors.counting()));
+    }
+
+    private long leases(String namespace) {
+        return replica.leases().stream()
+                .filter(lease -> lease.namespace().equals(namespace))
+                .count();
+    }
+
+    @Override
+    public void onApplied(List<RevisionEvents> revisions, long currentRevision, long compactRevision) {
+        Map<String, Tenant> limited = tenants;
+        if (limited.isEmpty()) {
+            return;
+        }
+        for (RevisionEvents revision : revisions) {
+            Tenant tenant = null;
+            for (KeyEvent event : revision.events()) {
+                // A transaction stays inside one namespace, but what ends with time may lie in several.
+                tenant = limited.get(ScopedKey.namespace(event.scopedKey()));
+                if (tenant != null) {
+                    tenant.changed(event);
+                }
+            }
+            if (tenant != null && !revision.isWhole()) {
+                // It does not say how large was what it replaced.
+                count(tenant);
+            }
+        }
+    }
+
+    @Override
+    public void onSnapshotInstalled(long currentRevision, long compactRevision) {
+        tenants.values().forEach(this::count);
+    }
+
+    private void count(Tenant tenant) {
+        tenant.forget();
+        background.execute(() -> {
+            try (KeyspaceView view = replica.view()) {
+                tenant.counted(Size.of(tenant.namespace(), view), view.revision());
+            } catch (StoreException e) {
+                // Without a state, or between two; what is installed next is counted again.
+                LOG.debug("namespace {} is not counted: {}", tenant.namespace(), e.toString());
+            }
+        });
+    }
+}

@@ -1,0 +1,39 @@
+package dev.store.server.core.records;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.ConfigType;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * What the contents of one group of configuration must say, for they have a meaning to members themselves. Holds for whatever is
+ * published there, whichever way it comes.
+ */
+public interface ContentRule {
+    /** The group. */
+    String group();
+
+    /**
+     * The content that is to be published for an entry.
+     *
+     * @param name of the entry in the group
+     */
+    record Draft(String name, ConfigType type, ByteString content) {}
+
+    /**
+     * Checks one content by itself.
+     *
+     * @throws StoreException with SCHEMA_VIOLATED if it must not be published
+     */
+    void check(Draft draft);
+
+    /**
+     * Checks the contents of one publication against each other and against the other entries of the group.
+     *
+     * @param requireWrite fails unless the caller may write the named entry of the group
+     * @return whether the result depends on other entries, so that the publication must be checked again if the group changes first
+     * @throws StoreException if the contents must not be published
+     */
+    boolean checkTogether(String namespace, List<Draft> drafts, Consumer<String> requireWrite);
+}

@@ -1,0 +1,78 @@
+package dev.store.server.core.records;
+
+import dev.store.api.v1.Instance;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The services that this member has in memory, for faces that tell others of them in another protocol. Any thread may ask. What is
+ * shown is as new as {@link Records#reached}: a caller who must see more waits with {@link Records#fresh} first.
+ */
+public interface KnownServices {
+    /** A service as it is: the same object until it changes. Null if it is not known. */
+    @Nullable
+    KnownService service(String namespace, String name);
+
+    /** Names of the services of a namespace; may change while they are looked at. */
+    NavigableSet<String> names(String namespace);
+
+    /** Names of the namespaces that have services. */
+    Set<String> namespaces();
+
+    /** The records of the nodes of a namespace, as the instances of a service; null if there has never been one. */
+    default @Nullable KnownService nodes(String namespace) {
+        return null;
+    }
+
+    /** The record of a node, whose name may be in any letter case; null if the node has none. */
+    default @Nullable KnownInstance node(String namespace, String name) {
+        return null;
+    }
+
+    /** The instances on a {@linkplain Instances#host node}, whose name may be in any letter case. */
+    default List<KnownInstance> onHost(String namespace, String host) {
+        return scan(namespace, instance -> Instances.host(instance).equalsIgnoreCase(host));
+    }
+
+    /** The instances with an id, in all services and on all nodes. */
+    default List<KnownInstance> withId(String namespace, String id) {
+        return scan(namespace, instance -> instance.getId().equals(id));
+    }
+
+    /** The instances, without the records of nodes, that have a check of this name. */
+    default List<KnownInstance> withCheck(String namespace, String check) {
+        return scan(namespace, instance -> instance.getChecksList().stream()
+                .anyMatch(one -> one.getName().equals(check)));
+    }
+
+    /** The names of the known services that equal this name if letter case is ignored. */
+    default List<String> spellings(String namespace, String service) {
+        return names(namespace).stream().filter(service::equalsIgnoreCase).toList();
+    }
+
+    /** Searches without an index; the registry overrides the methods that use this. */
+    private List<KnownInstance> scan(String namespace, Predicate<Instance> wanted) {
+        return names(namespace).stream()
+                .flatMap(name -> Stream.ofNullable(service(namespace, name)))
+                .flatMap(service -> service.instances().stream())
+                .filter(state -> wanted.test(state.getInstance()))
+                .map(state -> new KnownInstance(state.getInstance(), state))
+                .toList();
+    }
+
+    /** Has somebody told of each change from now on. */
+    void follow(Changes changes);
+
+    /** Is told on the thread that feeds all views, and must only hand over. */
+    interface Changes {
+        /** These services have changed or are gone. {@link Instances#NODES} among them means that a node has changed. */
+        void changed(String namespace, Set<String> services);
+
+        /** Anything may have changed. */
+        void replaced();
+    }
+}

@@ -1,0 +1,68 @@
+package dev.store.server.core.records;
+
+import dev.store.api.v1.ReadOptions;
+import dev.store.raft.Caller;
+import dev.store.raft.Replica;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells whether all members support a feature level, for features that must wait for the end of a rolling upgrade.
+ *
+ * <p>A level takes effect with the first log entry after the leader has heard from all members. A new or idle cluster may not have
+ * such an entry yet, so this class commits empty ones. Only the first question waits for the leader's survey; in a cluster that
+ * really has older members, later questions cost at most one empty entry per second.
+ */
+public final class NewestLevel {
+    private static final Caller JOB = Caller.job("feature-level");
+    /** The leader surveys the members once a second. */
+    private static final long FIRST_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(2_500);
+
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final Executor LATER = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+
+    private final Replica replica;
+    private final Records records;
+    private final int level;
+
+    // Guarded by this.
+    private @Nullable CompletableFuture<Boolean> probe;
+    private long probedNanos;
+
+    public NewestLevel(Replica replica, Records records, int level) {
+        this.replica = replica;
+        this.records = records;
+        this.level = level;
+    }
+
+    /** Completes with whether the level is in effect; fails if the cluster cannot commit an entry. */
+    public CompletableFuture<Boolean> isReached() {
+        return replica.featureLevel() >= level ? CompletableFuture.completedFuture(true) : shared();
+    }
+
+    private synchronized CompletableFuture<Boolean> shared() {
+        CompletableFuture<Boolean> last = probe;
+        if (last == null || last.isCompletedExceptionally()) {
+            last = attempt(System.nanoTime() + FIRST_WAIT_NANOS);
+        } else if (last.isDone() && System.nanoTime() - probedNanos > PAUSE_NANOS) {
+            probedNanos = System.nanoTime();
+            last = attempt(probedNanos);
+        }
+        probe = last;
+        return last.copy();
+    }
+
+    private CompletableFuture<Boolean> attempt(long deadlineNanos) {
+        return records.commit(RecordCommand.by(JOB).build())
+                .thenCompose(done -> records.fresh(ReadOptions.getDefaultInstance()))
+                .thenCompose(revision -> {
+                    boolean reached = replica.featureLevel() >= level;
+                    return reached || System.nanoTime() - deadlineNanos >= 0
+                            ? CompletableFuture.completedFuture(reached)
+                            : CompletableFuture.supplyAsync(() -> deadlineNanos, LATER)
+                                    .thenCompose(this::attempt);
+                });
+    }
+}

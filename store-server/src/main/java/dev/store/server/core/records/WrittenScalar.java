@@ -1,0 +1,25 @@
+package dev.store.server.core.records;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+
+/**
+ * An unquoted YAML scalar such as {@code 0042} or {@code True}, as the text that was written. A reader that expects a number or a
+ * boolean asks for {@link #typed}.
+ */
+public final class WrittenScalar extends TextNode {
+    private static final long serialVersionUID = 1L;
+
+    private final transient JsonNode typed;
+
+    /** @param typed the value by YAML's core schema */
+    public WrittenScalar(String written, JsonNode typed) {
+        super(written);
+        this.typed = typed;
+    }
+
+    /** The value of a node by YAML's core schema. */
+    public static JsonNode typed(JsonNode node) {
+        return node instanceof WrittenScalar written ? written.typed : node;
+    }
+}

@@ -1,0 +1,186 @@
+package dev.store.server.core.snapshot;
+
+import com.google.protobuf.UnsafeByteOperations;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.SnapshotChunk;
+import dev.store.api.v1.SnapshotHead;
+import dev.store.raft.SnapshotFile;
+import dev.store.server.core.grpc.AnswerStream;
+import dev.store.server.core.grpc.Headers;
+import io.grpc.stub.ServerCallStreamObserver;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Streams one file as fast as the call takes it, with its checksum at the end.
+ *
+ * <p>While the file is being written, empty chunks tell a caller who asked for them that somebody is at it. Then the
+ * caller has to take {@value #LEAST_BYTES} bytes in {@value #LOOKS} looks, so that the file and the place of one who
+ * does not read are free again in the end.
+ */
+final class SnapshotStream extends AnswerStream<SnapshotChunk> {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotStream.class);
+
+    static final Duration BETWEEN_LOOKS = Duration.ofSeconds(10);
+    static final int LOOKS = 6;
+    static final long LEAST_BYTES = 1 << 20;
+
+    private static final int CHUNK_BYTES = 256 * 1024;
+
+    private final Headers headers;
+    private final boolean heartbeats;
+    private final MessageDigest sha256 = newSha256();
+
+    private volatile @Nullable Copy copy;
+    private volatile boolean writing;
+    private volatile boolean looked;
+    private @Nullable ScheduledFuture<?> looks;
+
+    // Only touched by the pump.
+    private @Nullable InputStream in;
+    private long taken;
+    private int slowLooks;
+
+    /** What is streamed, and whether it is known to hold all that was acknowledged. */
+    private record Copy(SnapshotFile file, boolean current) {}
+
+    /** @param heartbeats whether the caller knows what empty chunks are */
+    SnapshotStream(
+            ServerCallStreamObserver<SnapshotChunk> call, Headers headers, Executor executor, boolean heartbeats) {
+        super(call, executor);
+        this.headers = headers;
+        this.heartbeats = heartbeats;
+    }
+
+    /** The copy is being made: tells the caller at once and then at each look. Does nothing the second time. */
+    synchronized void prepare(ScheduledExecutorService timer) {
+        if (looks == null) {
+            looks = timer.scheduleWithFixedDelay(
+                    this::look, BETWEEN_LOOKS.toMillis(), BETWEEN_LOOKS.toMillis(), TimeUnit.MILLISECONDS);
+            var unused = ended().thenRun(this::stopLooking);
+            look();
+        }
+    }
+
+    private synchronized void stopLooking() {
+        if (looks != null) {
+            looks.cancel(false);
+        }
+    }
+
+    private void look() {
+        looked = true;
+        wake();
+    }
+
+    void begin(SnapshotFile written, boolean current) {
+        copy = new Copy(written, current);
+        wake();
+    }
+
+    /** The copy is written from now on, and deleted when it is there; false if the caller has gone, and none is needed. */
+    boolean write() {
+        // Before looking, so that either the caller is seen to have gone, or the stream waits for the copy.
+        writing = true;
+        if (isCanceled()) {
+            writing = false;
+        }
+        return writing;
+    }
+
+    @Override
+    protected boolean mayBeLeft() {
+        return !writing || copy != null;
+    }
+
+    @Override
+    protected void work() throws IOException {
+        boolean look = looked;
+        looked = false;
+        Copy made = copy;
+        if (made == null) {
+            if (look && heartbeats && isWritable()) {
+                call().onNext(SnapshotChunk.getDefaultInstance());
+            }
+            return;
+        }
+        while (isWritable()) {
+            writeChunk(made);
+        }
+        if (look && !ended().isDone()) {
+            demandProgress();
+        }
+    }
+
+    private void demandProgress() {
+        if (taken >= LEAST_BYTES) {
+            taken = 0;
+            slowLooks = 0;
+        } else if (++slowLooks >= LOOKS) {
+            throw new StoreException(
+                    ErrorCode.STREAM_EXPIRED,
+                    "snapshot: " + taken + " bytes taken in "
+                            + BETWEEN_LOOKS.multipliedBy(LOOKS).toSeconds() + " s (expected: at least " + LEAST_BYTES
+                            + ")");
+        }
+    }
+
+    private void writeChunk(Copy made) throws IOException {
+        SnapshotChunk.Builder chunk = SnapshotChunk.newBuilder();
+        SnapshotFile written = made.file;
+        InputStream open = in;
+        if (open == null) {
+            open = Files.newInputStream(written.file());
+            in = open;
+            chunk.setHead(SnapshotHead.newBuilder()
+                    .setHeader(headers.at(written.revision()))
+                    .setAppliedIndex(written.applied().index())
+                    .setAppliedTerm(written.applied().term())
+                    .setExpectedBytes(written.bytes())
+                    .setMaybeBehind(!made.current));
+        }
+        byte[] bytes = open.readNBytes(CHUNK_BYTES);
+        sha256.update(bytes);
+        taken += bytes.length;
+        chunk.setData(UnsafeByteOperations.unsafeWrap(bytes));
+        if (bytes.length == CHUNK_BYTES) {
+            call().onNext(chunk.build());
+            return;
+        }
+        complete(chunk.setSha256(UnsafeByteOperations.unsafeWrap(sha256.digest()))
+                .build());
+    }
+
+    @Override
+    protected void release() {
+        InputStream open = in;
+        in = null;
+        try {
+            if (open != null) {
+                open.close();
+            }
+        } catch (IOException e) {
+            LOG.debug("snapshot: closing a file that was only read: {}", e.toString());
+        }
+    }
+
+    private static MessageDigest newSha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+}

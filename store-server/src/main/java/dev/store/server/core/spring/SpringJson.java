@@ -1,0 +1,74 @@
+package dev.store.server.core.spring;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import dev.store.api.Limits;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/** Reads JSON into the properties that Spring Boot's YAML parser makes of it. */
+public final class SpringJson {
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxStringLength(Limits.CONFIG_TREE_BYTES)
+                    .maxNumberLength(Limits.CONFIG_TREE_BYTES)
+                    .maxNameLength(Limits.CONFIG_TREE_BYTES)
+                    .build())
+            .build();
+
+    private final FlatProperties flat = new FlatProperties();
+    private final JsonParser parser;
+
+    private SpringJson(JsonParser parser) {
+        this.parser = parser;
+    }
+
+    /** Returns the properties as one document, or no document for {@code null}. */
+    public static List<Map<String, Property>> read(String json) {
+        try (JsonParser parser = JSON.createParser(json)) {
+            SpringJson reader = new SpringJson(parser);
+            JsonToken first = parser.nextToken();
+            if (first != null && first != JsonToken.VALUE_NULL) {
+                reader.flat.startDocument();
+                reader.flatten(first == JsonToken.START_OBJECT ? "" : FlatProperties.NOT_A_MAP, 0);
+            }
+            return reader.flat.documents();
+        } catch (IOException e) {
+            throw new UnreadableFileException("it is not valid JSON");
+        }
+    }
+
+    private void flatten(String name, int depth) throws IOException {
+        flat.step(depth);
+        JsonToken token = parser.currentToken();
+        if (!token.isStructStart()) {
+            flat.put(name, new Property(scalar(token), null));
+            return;
+        }
+        int count = 0;
+        for (; !parser.nextToken().isStructEnd(); count++) {
+            String key = "[" + count + "]";
+            if (token == JsonToken.START_OBJECT) {
+                key = parser.currentName();
+                parser.nextToken();
+            }
+            flatten(flat.child(name, key), depth + 1);
+        }
+        if (count == 0 && depth > 0) {
+            flat.put(name, new Property("", null));
+        }
+    }
+
+    private Object scalar(JsonToken token) throws IOException {
+        return switch (token) {
+            case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
+            case VALUE_NUMBER_INT -> parser.getBigIntegerValue();
+            case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
+            case VALUE_STRING -> parser.getText();
+            default -> "";
+        };
+    }
+}

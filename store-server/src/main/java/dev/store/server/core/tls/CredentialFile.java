@@ -1,0 +1,80 @@
+package dev.store.server.core.tls;
+
+import dev.store.api.files.FileAccess;
+import dev.store.api.tls.PemFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What a file of certificates, keys or revocations held when it was read. */
+final class CredentialFile {
+    private static final int MAX_BYTES = 16 << 20;
+
+    private final String setting;
+    private final Path path;
+    private final byte[] bytes;
+
+    private CredentialFile(String setting, Path path, byte[] bytes) {
+        this.setting = setting;
+        this.path = path;
+        this.bytes = bytes;
+    }
+
+    /** @param setting names the file to people */
+    static CredentialFile read(String setting, Path path) {
+        CredentialFile unread = new CredentialFile(setting, path, new byte[0]);
+        try {
+            long size = Files.size(path);
+            if (size > MAX_BYTES) {
+                throw unread.wrong("holds " + size + " bytes", "at most " + MAX_BYTES);
+            }
+            return new CredentialFile(setting, path, Files.readAllBytes(path));
+        } catch (NoSuchFileException e) {
+            throw unread.wrong(
+                    "does not exist",
+                    "a PEM file; a path that does not begin with / is one below "
+                            + Path.of("").toAbsolutePath());
+        } catch (IOException e) {
+            throw unread.wrong("cannot be read: " + FileAccess.readFailure(e), "a file that this process may read");
+        }
+    }
+
+    byte[] bytes() {
+        return bytes.clone();
+    }
+
+    /** Whether it holds the same as another. */
+    boolean sameAs(@Nullable CredentialFile other) {
+        return other != null && Arrays.equals(bytes, other.bytes);
+    }
+
+    /** The certificates of a PEM file, in order; at least one. */
+    List<X509Certificate> certificates() {
+        return PemFile.parse(bytes, this::wrong).certificates();
+    }
+
+    /**
+     * The private key of a PEM file, which must be that of a certificate.
+     *
+     * @param source names the certificate in error messages
+     */
+    PrivateKey key(X509Certificate certificate, String source) {
+        return PemFile.parse(bytes, this::wrong).key(certificate, source);
+    }
+
+    /** Says to people what is wrong with this file. */
+    TlsException wrong(String problem, String expected) {
+        return new TlsException(setting + ": " + path + ": " + problem + " (expected: " + expected + ")");
+    }
+
+    @Override
+    public String toString() {
+        return setting + ": " + path;
+    }
+}

@@ -1,0 +1,208 @@
+package dev.store.server.core.tls;
+
+import java.io.ByteArrayInputStream;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.cert.CRLException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node proves itself and knows others by: files that fit each other.
+ *
+ * @param chain its certificate, and those between it and its CA
+ * @param key the private key of that certificate
+ * @param authorities the CAs of members and of clients that are stored users
+ * @param providers the CAs of identity providers, by provider name; trusted only for that provider's clients
+ * @param revocations lists of certificates that are believed no more
+ */
+record Credentials(
+        List<X509Certificate> chain,
+        PrivateKey key,
+        Authorities authorities,
+        Map<String, Authorities> providers,
+        List<X509CRL> revocations) {
+
+    private static final String ANY_USE = "2.5.29.37.0";
+    private static final String SERVER_USE = "1.3.6.1.5.5.7.3.1";
+    private static final String CLIENT_USE = "1.3.6.1.5.5.7.3.2";
+
+    /**
+     * Makes them of files.
+     *
+     * @param name DNS name that the certificate must have
+     * @throws TlsException if a file cannot be used, or does not fit the others
+     */
+    static Credentials of(CredentialFiles files, String name, Instant now) {
+        List<X509Certificate> chain = files.certificate().certificates();
+        X509Certificate own = chain.get(0);
+        checkUse(files.certificate(), own, name, now);
+        PrivateKey key = files.key().key(own, "tls.certificate");
+        Authorities authorities = Authorities.read(files.authorities());
+        Map<String, Authorities> providers = new TreeMap<>();
+        files.providers().forEach((provider, file) -> providers.put(provider, Authorities.read(file)));
+        List<X509Certificate> issuers = new ArrayList<>(authorities.certificates());
+        providers.values().forEach(each -> issuers.addAll(each.certificates()));
+        Credentials credentials =
+                new Credentials(chain, key, authorities, providers, revocations(files.revocations(), issuers));
+        credentials.checkOwn(files);
+        return credentials;
+    }
+
+    private static void checkUse(CredentialFile file, X509Certificate own, String name, Instant now) {
+        Instant from = own.getNotBefore().toInstant();
+        Instant until = own.getNotAfter().toInstant();
+        // These texts must not contain the current time: a problem is reported once two reloads in a row find the same
+        // text.
+        if (now.isAfter(until)) {
+            throw file.wrong("has expired at " + until, "a renewed one");
+        }
+        if (now.isBefore(from)) {
+            throw file.wrong(
+                    "is valid from " + from + " on", "a clock that is right, or a certificate that is valid now");
+        }
+        List<String> uses;
+        try {
+            uses = own.getExtendedKeyUsage();
+        } catch (CertificateException e) {
+            throw file.wrong("is damaged: " + e.getMessage(), "a certificate");
+        }
+        if (uses != null && !uses.contains(ANY_USE) && !(uses.contains(SERVER_USE) && uses.contains(CLIENT_USE))) {
+            throw file.wrong(
+                    "is not for both servers and clients",
+                    "both uses (serverAuth, clientAuth): members call each other");
+        }
+        List<String> names = MemberNames.in(own);
+        if (!names.contains(name)) {
+            throw file.wrong(
+                    "has the DNS names " + names, name + " among them, or tls.member-name as this cluster's are named");
+        }
+    }
+
+    /** Others will look at it with the same eyes. */
+    private void checkOwn(CredentialFiles files) {
+        if (isRevoked(chain)) {
+            throw files.certificate().wrong("is revoked by tls.revocations", "another one");
+        }
+        try {
+            authorities.trust().checkServerTrusted(chain.toArray(new X509Certificate[0]), "UNKNOWN");
+        } catch (CertificateException e) {
+            throw files.certificate()
+                    .wrong(
+                            "was issued by "
+                                    + escaped(chain.get(chain.size() - 1)
+                                            .getIssuerX500Principal()
+                                            .getName()) + ", which is none of tls.authorities",
+                            "a certificate of one of "
+                                    + authorities.certificates().stream()
+                                            .map(Credentials::subject)
+                                            .toList() + ", with those between them");
+        }
+    }
+
+    /** Whether a certificate, or one that vouches for it, was revoked. */
+    boolean isRevoked(List<X509Certificate> chain) {
+        return chain.stream().anyMatch(shown -> revocations.stream().anyMatch(list -> list.isRevoked(shown)));
+    }
+
+    /**
+     * Why a certificate that was believed once is believed no more; null if it still is. One that has expired since then is: a
+     * clock must not end the connections of a cluster that works.
+     */
+    @Nullable
+    String disbelief(List<X509Certificate> chain) {
+        if (isRevoked(chain)) {
+            return "is revoked";
+        }
+        return everyAuthority().anyMatch(each -> each.signed(chain)) ? null : "was issued by none of tls.authorities";
+    }
+
+    /** The same for the certificate of a member, which the CA of an identity provider cannot sign. */
+    boolean trustsMember(List<X509Certificate> chain) {
+        return !isRevoked(chain) && authorities.signed(chain);
+    }
+
+    /** The CAs of the cluster, then those of each identity provider. */
+    Stream<Authorities> everyAuthority() {
+        return Stream.concat(Stream.of(authorities), providers.values().stream());
+    }
+
+    /** Finds out which CAs signed a chain that a handshake has accepted. */
+    PeerCertificate describe(List<X509Certificate> chain) {
+        return new PeerCertificate(
+                chain.get(0),
+                authorities.signed(chain),
+                providers.entrySet().stream()
+                        .filter(provider -> provider.getValue().signed(chain))
+                        .map(Map.Entry::getKey)
+                        .toList());
+    }
+
+    /** All certificates that other things depend on. */
+    Stream<X509Certificate> all() {
+        return Stream.concat(chain.stream(), authorities.certificates().stream());
+    }
+
+    /** Whom a certificate is about, on one line. */
+    static String subject(X509Certificate certificate) {
+        return escaped(certificate.getSubjectX500Principal().getName());
+    }
+
+    /** Names may hold anything. */
+    static String escaped(String name) {
+        return name.replaceAll("\\p{C}", "?");
+    }
+
+    private static List<X509CRL> revocations(@Nullable CredentialFile file, List<X509Certificate> authorities) {
+        if (file == null) {
+            return List.of();
+        }
+        try {
+            Collection<X509CRL> lists = factory().generateCRLs(new ByteArrayInputStream(file.bytes())).stream()
+                    .map(X509CRL.class::cast)
+                    .toList();
+            if (lists.isEmpty()) {
+                throw file.wrong("holds no revocation list", "a CRL, as PEM or DER");
+            }
+            for (X509CRL list : lists) {
+                checkIssuer(file, list, authorities);
+            }
+            return List.copyOf(lists);
+        } catch (CertificateException | CRLException e) {
+            throw file.wrong("is damaged: " + e.getMessage(), "a CRL, as PEM or DER");
+        }
+    }
+
+    /** Lists of CAs between are taken as they are: only who shows their certificates has those. */
+    private static void checkIssuer(CredentialFile file, X509CRL list, List<X509Certificate> authorities) {
+        List<X509Certificate> issuers = authorities.stream()
+                .filter(authority -> authority.getSubjectX500Principal().equals(list.getIssuerX500Principal()))
+                .toList();
+        boolean signed = issuers.isEmpty()
+                || issuers.stream().anyMatch(issuer -> {
+                    try {
+                        list.verify(issuer.getPublicKey());
+                        return true;
+                    } catch (GeneralSecurityException e) {
+                        return false;
+                    }
+                });
+        if (!signed) {
+            throw file.wrong("was not signed by " + subject(issuers.get(0)), "the list that this CA has issued");
+        }
+    }
+
+    private static CertificateFactory factory() throws CertificateException {
+        return CertificateFactory.getInstance("X.509");
+    }
+}

@@ -1,0 +1,105 @@
+package dev.store.server.core.tls;
+
+import java.net.Socket;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Believes what the credentials of this moment vouch for. An address is not who somebody is: that of a member may change, and
+ * is in no certificate.
+ */
+final class CurrentTrust extends X509ExtendedTrustManager {
+    private final Supplier<Credentials> credentials;
+    private final @Nullable MemberNames members;
+    private final DialedMembers dialed;
+
+    /**
+     * Makes one.
+     *
+     * @param members the only ones that are believed; null for everybody with a certificate
+     * @param dialed notes who has answered
+     */
+    CurrentTrust(Supplier<Credentials> credentials, @Nullable MemberNames members, DialedMembers dialed) {
+        this.credentials = credentials;
+        this.members = members;
+        this.dialed = dialed;
+    }
+
+    private void checkMore(Credentials now, X509Certificate[] chain) throws CertificateException {
+        if (now.isRevoked(List.of(chain))) {
+            throw new CertificateException("the certificate of " + Credentials.subject(chain[0]) + " is revoked");
+        }
+        if (members != null && !members.fit(chain[0])) {
+            throw new CertificateException("the certificate of " + Credentials.subject(chain[0])
+                    + " is not a member's: it has the DNS names " + MemberNames.in(chain[0])
+                    + " (expected: " + members + ", as tls.member-name says)");
+        }
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        Credentials now = credentials.get();
+        trustedFor(now, chain).trust().checkClientTrusted(chain, authType);
+        checkMore(now, chain);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        Credentials now = credentials.get();
+        now.authorities().trust().checkServerTrusted(chain, authType);
+        checkMore(now, chain);
+        dialed.answered(List.of(chain));
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        checkClientTrusted(chain, authType);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        checkClientTrusted(chain, authType);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        checkServerTrusted(chain, authType);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        checkServerTrusted(chain, authType);
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return trusted(credentials.get())
+                .flatMap(each -> each.certificates().stream())
+                .toArray(X509Certificate[]::new);
+    }
+
+    /** The CAs of identity providers count only where clients connect. */
+    private Stream<Authorities> trusted(Credentials now) {
+        return members == null ? now.everyAuthority() : Stream.of(now.authorities());
+    }
+
+    /** The CAs that signed a chain; otherwise those of the cluster, whose check then explains the failure. */
+    private Authorities trustedFor(Credentials now, X509Certificate[] chain) {
+        return now.providers().isEmpty()
+                ? now.authorities()
+                : trusted(now)
+                        .filter(each -> each.signed(List.of(chain)))
+                        .findFirst()
+                        .orElse(now.authorities());
+    }
+}

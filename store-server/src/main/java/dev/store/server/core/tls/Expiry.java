@@ -1,0 +1,84 @@
+package dev.store.server.core.tls;
+
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Warns of certificates that expire soon and of stale revocation lists: when the files change, and then once a day. */
+final class Expiry {
+    static final Duration SOON = Duration.ofDays(30);
+    private static final Duration PAUSE = Duration.ofDays(1);
+
+    private final Clock clock;
+    private final Consumer<String> warnings;
+    private Instant next = Instant.MIN;
+    private @Nullable Credentials checked;
+
+    Expiry(Clock clock, Consumer<String> warnings) {
+        this.clock = clock;
+        this.warnings = warnings;
+    }
+
+    void look(Credentials now) {
+        Instant today = clock.instant();
+        if (!today.isBefore(next) || !now.equals(checked)) {
+            checked = now;
+            next = today.plus(PAUSE);
+            soon(now).forEach(warnings);
+        }
+    }
+
+    /** What expires soon, or has. */
+    List<String> soon(Credentials now) {
+        Instant today = clock.instant();
+        Stream<String> certificates = now.all()
+                .filter(certificate -> end(certificate).isBefore(today.plus(SOON)))
+                .distinct()
+                .map(certificate -> warning(certificate, today, files(now, certificate)));
+        Stream<String> lists = now.revocations().stream()
+                .filter(list -> list.getNextUpdate() != null
+                        && list.getNextUpdate().toInstant().isBefore(today))
+                .map(list -> "the revocation list of "
+                        + Credentials.escaped(list.getIssuerX500Principal().getName())
+                        + " is stale: its next update was due at "
+                        + list.getNextUpdate().toInstant()
+                        + " (expected: a current one in the file of tls.revocations; the stale one still applies)");
+        return Stream.concat(certificates, lists).toList();
+    }
+
+    private static String files(Credentials now, X509Certificate certificate) {
+        if (!now.chain().contains(certificate)) {
+            return "tls.authorities";
+        }
+        return now.authorities().certificates().contains(certificate)
+                ? "tls.certificate and tls.authorities"
+                : "tls.certificate";
+    }
+
+    private static String warning(X509Certificate certificate, Instant today, String files) {
+        long days = Duration.between(today, end(certificate)).toDays();
+        return "certificate of " + Credentials.subject(certificate)
+                + (end(certificate).isBefore(today) ? " has expired" : " expires in " + days + " days")
+                + ": " + end(certificate) + " (expected: a renewed one in the file of " + files + ")";
+    }
+
+    /** When the first certificate ends that this node needs; a CA that has ended is only no longer needed. */
+    static Instant earliest(Credentials credentials, Instant today) {
+        return credentials
+                .all()
+                .map(Expiry::end)
+                .filter(end -> end.isAfter(today))
+                .min(Comparator.naturalOrder())
+                .orElseGet(() -> end(credentials.chain().get(0)));
+    }
+
+    private static Instant end(X509Certificate certificate) {
+        return certificate.getNotAfter().toInstant();
+    }
+}

@@ -1,0 +1,326 @@
+package dev.store.server.core.tls;
+
+import static io.netty.handler.ssl.ApplicationProtocolNames.HTTP_1_1;
+import static io.netty.handler.ssl.ApplicationProtocolNames.HTTP_2;
+
+import dev.store.raft.MemberTls;
+import dev.store.server.settings.ClientCertificates;
+import dev.store.server.settings.TlsMode;
+import dev.store.server.settings.TlsSettings;
+import io.grpc.util.AdvancedTlsX509KeyManager;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http2.Http2SecurityUtil;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import io.netty.util.AttributeKey;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.X509ExtendedKeyManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The encryption of a node's ports, with the certificates of the moment. Its files are taken over while it runs, all together
+ * and only if they fit each other.
+ */
+public final class NodeTls implements MemberTls, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
+
+    /**
+     * A resumed session skips the certificate check. The JDK ignores this timeout for TLS 1.2 session tickets, so {@link TlsConnections}
+     * checks the certificate of every new connection again.
+     */
+    private static final int SESSION_SECONDS = 1;
+
+    private static final int LOOK_SECONDS = 2;
+
+    /** Set on connections whose client certificate authenticates the caller. */
+    private static final AttributeKey<NodeTls> SERVED_BY = AttributeKey.valueOf("store-tls");
+
+    private final TlsSettings settings;
+    private final Map<String, Path> providerAuthorities;
+    private final MemberNames names;
+    private final String ownName;
+    private final Clock clock;
+    private final AdvancedTlsX509KeyManager key = new AdvancedTlsX509KeyManager();
+    private final DialedMembers dialed = new DialedMembers();
+    private final TlsConnections connections;
+    private final CurrentTrust members;
+    private final Expiry expiry;
+    private final ThreadPoolExecutor handshakes;
+    private final ScheduledExecutorService looking;
+    private final CurrentTrust everybody;
+
+    private volatile Credentials credentials;
+    private volatile Contexts contexts;
+    private final AtomicLong generation = new AtomicLong();
+    // Guarded by this.
+    private CredentialFiles files;
+    private @Nullable String problem;
+    private volatile @Nullable String lasting;
+
+    /** Made anew with the certificates: none takes up the sessions of another one, whose certificates may be revoked. */
+    private record Contexts(SslContext grpc, SslContext http, SslContext dialing) {}
+
+    private NodeTls(TlsSettings settings, String node, Map<String, Path> providerAuthorities, Clock clock) {
+        this.names = new MemberNames(settings.memberName());
+        this.providerAuthorities = providerAuthorities;
+        this.connections = new TlsConnections(this::credentials, this::isMember, System::nanoTime, clock);
+        this.settings = settings;
+        this.ownName = names.of(node);
+        this.clock = clock;
+        this.expiry = new Expiry(clock, LOG::warn);
+        this.files = CredentialFiles.read(settings, providerAuthorities);
+        this.credentials = Credentials.of(files, ownName, clock.instant());
+        take(credentials);
+        this.members = new CurrentTrust(this::credentials, names, dialed);
+        this.everybody = new CurrentTrust(this::credentials, null, dialed);
+        int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+        this.handshakes = new ThreadPoolExecutor(
+                threads,
+                threads,
+                10,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                new DefaultThreadFactory("store-tls", true));
+        handshakes.allowCoreThreadTimeOut(true);
+        this.contexts = contexts();
+        // A thread of its own: the folder may be on a network that hangs.
+        this.looking = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("store-certificates", true));
+        var unused = looking.scheduleWithFixedDelay(this::look, 0, LOOK_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private Contexts contexts() {
+        ClientCertificates asked = settings.clientCertificates();
+        ClientAuth auth = asked == ClientCertificates.REQUIRE ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL;
+        ClientAuth overHttp = asked == ClientCertificates.NONE ? ClientAuth.NONE : auth;
+        try {
+            return new Contexts(
+                    // Members come to this port too, and are known by theirs whatever clients do. Clients of gRPC speak
+                    // HTTP/2 only: who could do with HTTP/1 is none, and would be told so by gRPC.
+                    common(SslContextBuilder.forServer(key).clientAuth(auth), everybody, HTTP_1_1, HTTP_2),
+                    common(SslContextBuilder.forServer(key).clientAuth(overHttp), everybody, HTTP_2, HTTP_1_1),
+                    common(SslContextBuilder.forClient().keyManager(key), members, HTTP_2));
+        } catch (SSLException e) {
+            throw new IllegalStateException("this JDK cannot speak TLS", e);
+        }
+    }
+
+    /**
+     * Reads the files of a node.
+     *
+     * @return null if its settings want no encryption
+     * @throws TlsException if they cannot be used
+     */
+    public static @Nullable NodeTls open(TlsSettings settings, String node) {
+        return open(settings, node, Map.of());
+    }
+
+    /**
+     * The same for a node that also accepts the client certificates of identity providers.
+     *
+     * @param providerAuthorities their CA files, by provider name
+     */
+    public static @Nullable NodeTls open(TlsSettings settings, String node, Map<String, Path> providerAuthorities) {
+        return settings.mode() == TlsMode.OFF
+                ? null
+                : new NodeTls(settings, node, providerAuthorities, Clock.systemUTC());
+    }
+
+    private static SslContext common(SslContextBuilder builder, CurrentTrust trust, String... protocols)
+            throws SSLException {
+        return builder.trustManager(trust)
+                .sslProvider(SslProvider.JDK)
+                .protocols("TLSv1.3", "TLSv1.2")
+                .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
+                .applicationProtocolConfig(new ApplicationProtocolConfig(
+                        ApplicationProtocolConfig.Protocol.ALPN,
+                        ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                        ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                        protocols))
+                .sessionTimeout(SESSION_SECONDS)
+                .build();
+    }
+
+    /** Has a connection of the gRPC port served with TLS if it speaks it; to be called before it is read from. */
+    public void serveGrpc(Channel connection) {
+        if (settings.clientCertificates() != ClientCertificates.NONE) {
+            connection.attr(SERVED_BY).set(this);
+        }
+        connection.pipeline().addFirst(new PlainOrTls(contexts.grpc, this, handshakes));
+    }
+
+    /** The same for a connection of the HTTP port. */
+    public void serveHttp(Channel connection) {
+        connection.attr(SERVED_BY).set(this);
+        connection.pipeline().addFirst(new PlainOrTls(contexts.http, this, handshakes));
+    }
+
+    /** What members are dialed with; null if that is done without TLS. */
+    public @Nullable SslContext dialing() {
+        return dials() ? contexts.dialing : null;
+    }
+
+    /** The certificate that authenticates the client of a connection; null if there is none. */
+    public static @Nullable PeerCertificate clientCertificate(Channel connection) {
+        NodeTls tls = connection.attr(SERVED_BY).get();
+        SslHandler handler = connection.pipeline().get(SslHandler.class);
+        if (tls == null || handler == null) {
+            return null;
+        }
+        List<X509Certificate> chain = TlsConnections.chain(handler.engine().getSession());
+        return chain.isEmpty() ? null : tls.credentials.describe(chain);
+    }
+
+    /** Whether a connection uses TLS. */
+    public static boolean isEncrypted(Channel connection) {
+        return connection.pipeline().get(SslHandler.class) != null;
+    }
+
+    /** Whether the other end of a session presented the certificate of a member. */
+    public boolean isMember(SSLSession session) {
+        return isMember(TlsConnections.chain(session));
+    }
+
+    private boolean isMember(List<X509Certificate> chain) {
+        return !chain.isEmpty() && names.fit(chain.get(0)) && credentials.trustsMember(chain);
+    }
+
+    /** How far encryption goes. */
+    public TlsMode mode() {
+        return settings.mode();
+    }
+
+    /** When the first certificate expires that this node needs. */
+    public Instant expiresAt() {
+        return Expiry.earliest(credentials, clock.instant());
+    }
+
+    /** When each certificate ends that this node uses, by whom it is about. */
+    public Map<String, Instant> certificates() {
+        return credentials
+                .all()
+                .collect(Collectors.toMap(
+                        Credentials::subject,
+                        certificate -> certificate.getNotAfter().toInstant(),
+                        (one, other) -> one.isBefore(other) ? one : other));
+    }
+
+    /** What is wrong, for people: files that cannot be taken over, certificates that expire soon. */
+    public List<String> problems() {
+        String unusable = lasting;
+        List<String> soon = expiry.soon(credentials);
+        return unusable == null
+                ? soon
+                : Stream.concat(Stream.of(unusable), soon.stream()).toList();
+    }
+
+    private void look() {
+        try {
+            reload();
+        } catch (RuntimeException e) {
+            LOG.error("the files of tls cannot be looked at", e);
+        }
+    }
+
+    /** Reloads the files if they have changed, and closes connections whose certificate is no longer valid. */
+    synchronized void reload() {
+        try {
+            CredentialFiles now = CredentialFiles.read(settings, providerAuthorities);
+            if (!now.sameAs(files)) {
+                Credentials next = Credentials.of(now, ownName, clock.instant());
+                files = now;
+                credentials = next;
+                take(next);
+                contexts = contexts();
+                generation.incrementAndGet();
+                connections.check();
+                LOG.info("certificates taken over: expires={}", expiresAt());
+            }
+            problem = null;
+            lasting = null;
+        } catch (TlsException e) {
+            String found = String.valueOf(e.getMessage());
+            // Who writes one file after the other is not blamed for what is between.
+            if (found.equals(problem) && !found.equals(lasting)) {
+                LOG.warn("the certificates in use stay, as those in the files cannot be used: {}", found);
+                lasting = found;
+            }
+            problem = found;
+        }
+        dialed.check(credentials);
+        connections.closeExpired();
+        expiry.look(credentials);
+    }
+
+    private void take(Credentials next) {
+        key.updateIdentityCredentials(next.chain().toArray(new X509Certificate[0]), next.key());
+    }
+
+    private Credentials credentials() {
+        return credentials;
+    }
+
+    @Override
+    public boolean dials() {
+        return settings.mode().dials();
+    }
+
+    @Override
+    public boolean takesPlain() {
+        return settings.mode().takesPlain();
+    }
+
+    @Override
+    public long generation() {
+        return generation.get();
+    }
+
+    @Override
+    public X509ExtendedKeyManager key() {
+        return key;
+    }
+
+    @Override
+    public X509ExtendedTrustManager members() {
+        return members;
+    }
+
+    @Override
+    public Connection begins(String from, Runnable end) {
+        return connections.begins(from, end);
+    }
+
+    @Override
+    public void whenRevoked(Runnable redial) {
+        dialed.whenRevoked(redial);
+    }
+
+    @Override
+    public void close() {
+        looking.shutdownNow();
+        handshakes.shutdown();
+    }
+}

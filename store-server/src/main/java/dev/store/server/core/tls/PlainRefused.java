@@ -1,0 +1,72 @@
+package dev.store.server.core.tls;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.util.ReferenceCountUtil;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+
+/** Tells whoever comes without TLS, in his own protocol, that it is needed here; lets nothing through. */
+final class PlainRefused extends ChannelInboundHandlerAdapter {
+    private static final String REASON = "this port takes only connections with TLS (tls.mode: require)";
+    private static final String HTTP_1 = "HTTP/1.1 400 Bad Request\r\ncontent-type: text/plain; charset=utf-8\r\n"
+            + "connection: close\r\ncontent-length: " + (REASON.length() + 1) + "\r\n\r\n" + REASON + "\n";
+    private static final int SETTINGS = 4;
+    private static final int GO_AWAY = 7;
+
+    private boolean answered;
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        try {
+            if (!answered && message instanceof ByteBuf bytes && bytes.isReadable()) {
+                answered = true;
+                context.writeAndFlush(reason(bytes)).addListener(sent -> closeSoon(context));
+            }
+        } finally {
+            ReferenceCountUtil.release(message);
+        }
+    }
+
+    /** Not at once: what the other side still sends would be answered with a reset, which can overtake the reason. */
+    private static void closeSoon(ChannelHandlerContext context) {
+        var unused = context.executor()
+                .schedule(
+                        () -> {
+                            var unusedToo = context.close();
+                        },
+                        1,
+                        TimeUnit.SECONDS);
+    }
+
+    private static ByteBuf reason(ByteBuf bytes) {
+        String start = bytes.toString(StandardCharsets.ISO_8859_1);
+        if (start.startsWith("PRI ")) {
+            return http2();
+        }
+        boolean http1 = start.charAt(0) >= 'A' && start.charAt(0) <= 'Z';
+        return http1 ? Unpooled.copiedBuffer(HTTP_1, StandardCharsets.US_ASCII) : Unpooled.EMPTY_BUFFER;
+    }
+
+    /**
+     * A connection begins with settings (RFC 9113, 3.4), and ends with a reason (6.8). It is said to be given for all calls:
+     * clients of gRPC send those again, without end, that a server has not looked at.
+     */
+    private static ByteBuf http2() {
+        return Unpooled.buffer()
+                .writeMedium(0)
+                .writeByte(SETTINGS)
+                .writeByte(0)
+                .writeInt(0)
+                .writeMedium(2 * Integer.BYTES + REASON.length())
+                .writeByte(GO_AWAY)
+                .writeByte(0)
+                .writeInt(0)
+                .writeInt(Integer.MAX_VALUE)
+                .writeInt((int) Http2Error.INADEQUATE_SECURITY.code())
+                .writeBytes(REASON.getBytes(StandardCharsets.US_ASCII));
+    }
+}

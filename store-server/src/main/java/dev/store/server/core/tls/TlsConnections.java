@@ -1,0 +1,215 @@
+package dev.store.server.core.tls;
+
+import dev.store.raft.MemberTls;
+import java.nio.channels.ClosedChannelException;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The connections that others have opened with TLS. A handshake takes some 100 KB and a millisecond or two, and whoever
+ * begins one need not end it: so few are under way at a time. Those who are slow give way to others.
+ */
+final class TlsConnections {
+    static final int MAX_HANDSHAKES = 500;
+    static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final Logger LOG = LoggerFactory.getLogger(TlsConnections.class);
+
+    private final Supplier<Credentials> credentials;
+    private final Predicate<List<X509Certificate>> isMember;
+    private final LongSupplier nanoTime;
+    private final Clock clock;
+    private final Set<Open> established = ConcurrentHashMap.newKeySet();
+
+    // Guarded by this.
+    private final Set<Open> handshakes = new LinkedHashSet<>();
+    private long loggedAt;
+    private int unsaid;
+
+    TlsConnections(
+            Supplier<Credentials> credentials,
+            Predicate<List<X509Certificate>> isMember,
+            LongSupplier nanoTime,
+            Clock clock) {
+        this.isMember = isMember;
+        this.clock = clock;
+        this.credentials = credentials;
+        this.nanoTime = nanoTime;
+        this.loggedAt = nanoTime.getAsLong() - QUIET_NANOS;
+    }
+
+    private final class Open implements MemberTls.Connection {
+        private final String from;
+        private final Runnable end;
+        private final long begunAt = nanoTime.getAsLong();
+        private volatile List<X509Certificate> chain = List.of();
+        private volatile boolean member;
+
+        Open(String from, Runnable end) {
+            this.from = from;
+            this.end = end;
+        }
+
+        @Override
+        public void established(SSLSession session) {
+            ends(this);
+            chain = chain(session);
+            if (!chain.isEmpty()) {
+                member = isMember.test(chain);
+                established.add(this);
+                // A resumed session skips the checks of the handshake, and the certificate may have expired or been
+                // revoked since.
+                if (isExpired(this)) {
+                    close(this, "has expired");
+                } else {
+                    check(this);
+                }
+            }
+        }
+
+        @Override
+        public void refused(Throwable cause) {
+            ends(this);
+            // Who only hangs up need not be told of.
+            if (!(cause instanceof ClosedChannelException)) {
+                log(from, cause);
+            }
+        }
+
+        @Override
+        public void ended() {
+            ends(this);
+            established.remove(this);
+        }
+    }
+
+    MemberTls.Connection begins(String from, Runnable end) {
+        Open next = new Open(from, end);
+        Open gone = admit(next);
+        if (gone != null) {
+            gone.end.run();
+        }
+        return next;
+    }
+
+    /** Who has to go for the next one: nobody, the slowest, or itself. */
+    private synchronized @Nullable Open admit(Open next) {
+        Open gone = null;
+        if (handshakes.size() >= MAX_HANDSHAKES) {
+            Iterator<Open> oldest = handshakes.iterator();
+            gone = oldest.next();
+            if (next.begunAt - gone.begunAt < PATIENCE_NANOS) {
+                return next;
+            }
+            oldest.remove();
+        }
+        handshakes.add(next);
+        return gone;
+    }
+
+    private synchronized void ends(Open handshake) {
+        handshakes.remove(handshake);
+    }
+
+    /** Ends those whose certificate is believed no more. */
+    void check() {
+        established.forEach(this::check);
+    }
+
+    /** Closes the connections of clients whose certificate has expired. Those of members stay: a clock must not stop a working cluster. */
+    void closeExpired() {
+        for (Open connection : established) {
+            if (!connection.member && isExpired(connection)) {
+                close(connection, "has expired");
+            }
+        }
+    }
+
+    private boolean isExpired(Open connection) {
+        return connection.chain.get(0).getNotAfter().toInstant().isBefore(clock.instant());
+    }
+
+    private void check(Open connection) {
+        String reason = credentials.get().disbelief(connection.chain);
+        if (reason != null) {
+            close(connection, reason);
+        } else if (connection.member && !isMember.test(connection.chain)) {
+            close(connection, "is no longer that of a member");
+        }
+    }
+
+    private void close(Open connection, String reason) {
+        if (established.remove(connection)) {
+            LOG.warn(
+                    "connection ended, as its certificate {}: from={} certificate={}",
+                    reason,
+                    connection.from,
+                    Credentials.subject(connection.chain.get(0)));
+            connection.end.run();
+        }
+    }
+
+    /** The certificates that the other end presented; empty if none. */
+    static List<X509Certificate> chain(SSLSession session) {
+        try {
+            return Stream.of(session.getPeerCertificates())
+                    .map(X509Certificate.class::cast)
+                    .toList();
+        } catch (SSLPeerUnverifiedException e) {
+            return List.of();
+        }
+    }
+
+    /** Who is refused comes again and again. */
+    private void log(String from, Throwable cause) {
+        int more;
+        synchronized (this) {
+            long now = nanoTime.getAsLong();
+            if (now - loggedAt < QUIET_NANOS) {
+                unsaid++;
+                return;
+            }
+            loggedAt = now;
+            more = unsaid;
+            unsaid = 0;
+        }
+        LOG.warn(
+                "TLS handshake failed: from={} cause={}{}",
+                from,
+                describe(cause),
+                more == 0 ? "" : " (and " + more + " more since the last such line)");
+    }
+
+    /** The innermost message of a failure; some exceptions have none. */
+    static String describe(Throwable failure) {
+        String text = failure.getClass().getSimpleName();
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof ClosedChannelException) {
+                return "the client closed the connection during the handshake; it may not trust this node's certificate";
+            }
+            if (cause.getMessage() != null) {
+                text = cause.getMessage();
+            }
+        }
+        // OpenSSL clients send their TLS 1.3 alert unencrypted, and the JDK then fails to decrypt its two bytes.
+        if (text.startsWith("Insufficient buffer remaining for AEAD cipher fragment (2)")) {
+            return "the client aborted the handshake; it may not trust this node's certificate";
+        }
+        return text.replaceAll("\\p{C}", "?");
+    }
+}

@@ -1,0 +1,60 @@
+package dev.store.server.core.tracing;
+
+import dev.store.raft.v1.TraceContext;
+import io.grpc.Metadata;
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
+import io.opentelemetry.context.Context;
+import io.opentelemetry.context.propagation.TextMapGetter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The headers by which calls say of which span they are a part (<a href="https://www.w3.org/TR/trace-context/">W3C Trace
+ * Context</a>). What is none counts as if it was not there.
+ */
+final class TraceHeaders {
+    static final String PARENT = "traceparent";
+    static final String STATE = "tracestate";
+
+    private static final Metadata.Key<String> PARENT_KEY = Metadata.Key.of(PARENT, Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> STATE_KEY = Metadata.Key.of(STATE, Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final TextMapGetter<Lookup> VALUES = (headers, name) -> headers == null ? null : headers.get(name);
+
+    private TraceHeaders() {}
+
+    /** Tells one header; null if it is not there. */
+    @FunctionalInterface
+    interface Lookup {
+        @Nullable
+        String get(String name);
+    }
+
+    static Context of(Metadata headers) {
+        return headers.containsKey(PARENT_KEY)
+                ? of(name -> headers.get(name.equals(PARENT) ? PARENT_KEY : STATE_KEY))
+                : Context.root();
+    }
+
+    static Context of(TraceContext sent) {
+        return of(name -> name.equals(PARENT) ? sent.getParent() : sent.getState());
+    }
+
+    /** What headers say; the root if they say nothing. */
+    static Context of(Lookup headers) {
+        return W3CTraceContextPropagator.getInstance().extract(Context.root(), headers, VALUES);
+    }
+
+    /** What says that something is a part of a span. */
+    static TraceContext naming(Span span) {
+        TraceContext.Builder named = TraceContext.newBuilder();
+        W3CTraceContextPropagator.getInstance().inject(Context.root().with(span), named, (carrier, name, value) -> {
+            if (carrier != null && name.equals(PARENT)) {
+                carrier.setParent(value);
+            } else if (carrier != null) {
+                carrier.setState(value);
+            }
+        });
+        return named.build();
+    }
+}

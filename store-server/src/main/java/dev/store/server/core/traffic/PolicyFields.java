@@ -1,0 +1,89 @@
+package dev.store.server.core.traffic;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import dev.store.api.v1.TrafficRules;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The names that the fields of a part of a policy have for people: {@code pathPrefix}, {@code path-prefix} or {@code path_prefix}
+ * alike, and a list of one by its singular. They are those of the protocol, so a new field there is known here.
+ */
+final class PolicyFields {
+    private static final Map<Descriptor, PolicyFields> KNOWN = new ConcurrentHashMap<>();
+
+    /**
+     * A field.
+     *
+     * @param name as manuals write it
+     * @param descriptor where its value goes
+     * @param within part of the message that has it: the rules stand beside all else; null if it is the message itself
+     */
+    record Field(
+            String name,
+            FieldDescriptor descriptor,
+            @Nullable FieldDescriptor within) {
+        boolean isTime() {
+            return descriptor.getName().endsWith("_ms");
+        }
+
+        boolean isShare() {
+            return descriptor.getName().endsWith("percent")
+                    || descriptor.getName().equals("weight");
+        }
+    }
+
+    private final Map<String, Field> names = new LinkedHashMap<>();
+    private final Map<String, Field> byPlainName = new LinkedHashMap<>();
+
+    private PolicyFields(Descriptor message) {
+        for (FieldDescriptor field : message.getFields()) {
+            boolean rules = field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
+                    && field.getMessageType().equals(TrafficRules.getDescriptor());
+            if (rules) {
+                field.getMessageType().getFields().forEach(rule -> add(rule, field));
+            } else {
+                add(field, null);
+            }
+        }
+        names.values().forEach(field -> {
+            byPlainName.put(plain(field.name), field);
+            if (field.isTime()) {
+                byPlainName.put(plain(field.descriptor.getName()), field);
+            }
+        });
+        names.values().stream().filter(field -> field.descriptor.isRepeated()).forEach(field -> {
+            String plain = plain(field.name);
+            byPlainName.putIfAbsent(plain.replaceFirst("(?<=match)es$|s$", ""), field);
+        });
+    }
+
+    private void add(FieldDescriptor field, @Nullable FieldDescriptor within) {
+        String name = field.getJsonName().replaceFirst("Ms$", "");
+        names.put(name, new Field(name, field, within));
+    }
+
+    static PolicyFields of(Descriptor message) {
+        return KNOWN.computeIfAbsent(message, PolicyFields::new);
+    }
+
+    /** The field that somebody means; null if there is none. */
+    @Nullable
+    Field find(String written) {
+        return byPlainName.get(plain(written));
+    }
+
+    /** All names as manuals write them. */
+    Collection<String> names() {
+        return names.keySet();
+    }
+
+    static String plain(String name) {
+        return name.replace("-", "").replace("_", "").toLowerCase(Locale.ROOT);
+    }
+}

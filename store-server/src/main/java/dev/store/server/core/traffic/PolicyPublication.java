@@ -1,0 +1,39 @@
+package dev.store.server.core.traffic;
+
+import dev.store.api.configuration.Draft;
+import dev.store.server.core.records.ContentRule;
+import dev.store.server.core.records.KnownServices;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The rule for configuration entries of the group {@value PolicyRule#GROUP}: each is a valid policy, and takes no other team's host. */
+public final class PolicyPublication implements ContentRule {
+    private final PolicyRule rule;
+    private final TrafficPolicies policies;
+    private final KnownServices services;
+
+    /** Creates the rule from the views that it consults. */
+    public PolicyPublication(PolicyRule rule, TrafficPolicies policies, KnownServices services) {
+        this.rule = rule;
+        this.policies = policies;
+        this.services = services;
+    }
+
+    @Override
+    public String group() {
+        return PolicyRule.GROUP;
+    }
+
+    @Override
+    public void check(Draft draft) {
+        var unused = rule.readDraft(draft.name(), draft.type(), draft.content(), note -> {});
+    }
+
+    @Override
+    public boolean checkTogether(String namespace, List<Draft> drafts, Consumer<String> requireWrite) {
+        return new HostOwnership(policies, services, namespace, requireWrite)
+                .check(drafts.stream()
+                        .map(draft -> rule.read(draft.name(), draft.type(), draft.content()))
+                        .toList());
+    }
+}

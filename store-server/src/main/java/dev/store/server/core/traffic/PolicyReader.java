@@ -1,0 +1,287 @@
+package dev.store.server.core.traffic;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import dev.store.api.text.PrintableText;
+import dev.store.api.text.TimeText;
+import dev.store.api.v1.TrafficPolicy;
+import dev.store.api.v1.TrafficSubset;
+import dev.store.api.v1.TrafficValueMatch;
+import dev.store.server.core.records.WrittenScalar;
+import dev.store.server.settings.Suggestion;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a policy as people write it. What stands there is right or a problem, never left out: a field that nobody knows would
+ * else steer nothing, in silence.
+ */
+final class PolicyReader {
+    private static final int LONGEST = 1_024;
+    private static final Pattern SHARE = Pattern.compile("([0-9]{1,9})\\s*%");
+    private static final Pattern WHOLE = Pattern.compile("-?[0-9]{1,18}");
+    private static final Map<String, String> OTHER_NAMES = Map.of("leastresponsetime", "peakewma", "strict", "mutual");
+
+    private final Problems problems;
+    private final boolean asWritten;
+    private final Set<String> zeros = new LinkedHashSet<>();
+
+    /** @param asWritten whether a text field keeps an unquoted number or boolean as it was written */
+    PolicyReader(Problems problems, boolean asWritten) {
+        this.asWritten = asWritten;
+        this.problems = problems;
+    }
+
+    /** The positions of the fields that were written as 0, which the message cannot tell from absent ones. */
+    Set<String> zeros() {
+        return zeros;
+    }
+
+    TrafficPolicy read(JsonNode tree) {
+        TrafficPolicy.Builder policy = TrafficPolicy.newBuilder();
+        if (tree.isObject()) {
+            message("", tree, policy);
+        } else {
+            problems.add("", shown(tree) + " (expected: fields such as routes, timeout, balancing)");
+        }
+        return policy.build();
+    }
+
+    private void message(String path, JsonNode tree, Message.Builder target) {
+        PolicyFields fields = PolicyFields.of(target.getDescriptorForType());
+        Set<PolicyFields.Field> seen = new HashSet<>();
+        for (Map.Entry<String, JsonNode> entry : tree.properties()) {
+            PolicyFields.Field field = fields.find(entry.getKey());
+            String place = path.isEmpty() ? "" : path + ".";
+            if (field == null) {
+                problems.add(
+                        place + safe(entry.getKey()),
+                        "no such field (expected: " + String.join(", ", fields.names())
+                                + Suggestion.forName(entry.getKey(), fields.names()) + ")");
+            } else if (!seen.add(field)) {
+                problems.add(place + field.name(), "stands twice (expected: once)");
+            } else {
+                Message.Builder owner = field.within() == null ? target : target.getFieldBuilder(field.within());
+                field(place + field.name(), entry.getValue(), field, owner);
+            }
+        }
+    }
+
+    private void field(String path, JsonNode value, PolicyFields.Field field, Message.Builder target) {
+        FieldDescriptor descriptor = field.descriptor();
+        boolean part = descriptor.isRepeated() || descriptor.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
+        if (part && value.isNull()) {
+            // A part of which all lines are commented out.
+            return;
+        }
+        if (descriptor.isMapField()) {
+            texts(path, value, descriptor, target);
+        } else if (descriptor.isRepeated()) {
+            list(path, value, field, target);
+        } else if (part) {
+            Message.Builder inner = target.newBuilderForField(descriptor);
+            if (isMapping(path, value)) {
+                message(path, value, inner);
+                target.setField(descriptor, inner.build());
+            }
+        } else {
+            Object scalar = scalar(path, value, field);
+            if (scalar instanceof Number number && number.longValue() == 0) {
+                zeros.add(path);
+            }
+            if (scalar != null) {
+                target.setField(descriptor, scalar);
+            }
+        }
+    }
+
+    private boolean isMapping(String path, JsonNode value) {
+        if (!value.isObject()) {
+            problems.add(path, shown(value) + " (expected: fields)");
+        }
+        return value.isObject();
+    }
+
+    /** Names with texts. */
+    private void texts(String path, JsonNode value, FieldDescriptor descriptor, Message.Builder target) {
+        if (!isMapping(path, value)) {
+            return;
+        }
+        for (Map.Entry<String, JsonNode> entry : value.properties()) {
+            String text = text(path + "." + safe(entry.getKey()), entry.getValue());
+            if (text != null) {
+                Message.Builder pair = target.newBuilderForField(descriptor);
+                pair.setField(descriptor.getMessageType().findFieldByName("key"), entry.getKey());
+                pair.setField(descriptor.getMessageType().findFieldByName("value"), text);
+                target.addRepeatedField(descriptor, pair.build());
+            }
+        }
+    }
+
+    private void list(String path, JsonNode value, PolicyFields.Field field, Message.Builder target) {
+        FieldDescriptor descriptor = field.descriptor();
+        boolean messages = descriptor.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
+        if (messages && value.isObject() && isNamed(descriptor)) {
+            named(path, value, descriptor, target);
+            return;
+        }
+        Iterator<JsonNode> items =
+                value.isArray() ? value.iterator() : Set.of(value).iterator();
+        for (int i = 0; items.hasNext(); i++) {
+            JsonNode item = items.next();
+            String place = path + "[" + i + "]";
+            if (!messages) {
+                Object scalar = scalar(place, item, field);
+                if (scalar != null) {
+                    target.addRepeatedField(descriptor, scalar);
+                }
+            } else if (isMapping(place, item)) {
+                Message.Builder inner = target.newBuilderForField(descriptor);
+                message(place, item, inner);
+                target.addRepeatedField(descriptor, inner.build());
+            }
+        }
+    }
+
+    /** Whether a list may also be written as its names with the rest of each item. */
+    private static boolean isNamed(FieldDescriptor descriptor) {
+        return descriptor.getMessageType().equals(TrafficSubset.getDescriptor())
+                || descriptor.getMessageType().equals(TrafficValueMatch.getDescriptor());
+    }
+
+    private void named(String path, JsonNode value, FieldDescriptor descriptor, Message.Builder target) {
+        JsonNode name = value.get("name");
+        if (name != null && name.isValueNode()) {
+            // One item without its dash, or something that is called "name": who knows.
+            problems.add(
+                    path,
+                    "a name among names (expected: a list, each item with a dash: - name: " + name.asText() + ")");
+            return;
+        }
+        for (Map.Entry<String, JsonNode> entry : value.properties()) {
+            String place = path + "." + safe(entry.getKey());
+            Message.Builder item = target.newBuilderForField(descriptor);
+            JsonNode rest = entry.getValue();
+            if (item instanceof TrafficValueMatch.Builder match && rest.isValueNode()) {
+                String text = text(place, rest);
+                if (text != null) {
+                    match.setExact(text);
+                }
+            } else if (isMapping(place, rest)) {
+                message(place, rest, item);
+            }
+            item.setField(item.getDescriptorForType().findFieldByName("name"), entry.getKey());
+            target.addRepeatedField(descriptor, item.build());
+        }
+    }
+
+    private @Nullable Object scalar(String path, JsonNode written, PolicyFields.Field field) {
+        JsonNode value = WrittenScalar.typed(written);
+        if (!value.isValueNode() || value.isNull()) {
+            problems.add(path, shown(value) + " (expected: one value)");
+            return null;
+        }
+        return switch (field.descriptor().getJavaType()) {
+            case STRING -> text(path, written);
+            case BOOLEAN -> {
+                if (!value.isBoolean()) {
+                    problems.add(path, shown(value) + " (expected: true or false)");
+                }
+                yield value.asBoolean();
+            }
+            case ENUM -> choice(path, value, field.descriptor());
+            case LONG -> field.isTime() ? time(path, value) : number(path, value, Long.MAX_VALUE, field);
+            case INT -> {
+                Long number = number(path, value, Integer.MAX_VALUE, field);
+                yield number == null ? null : number.intValue();
+            }
+            default ->
+                throw new IllegalStateException("type of " + field.descriptor().getFullName());
+        };
+    }
+
+    private @Nullable String text(String path, JsonNode value) {
+        if (!value.isValueNode() || value.isNull()) {
+            problems.add(path, shown(value) + " (expected: a text)");
+            return null;
+        }
+        String text = (asWritten ? value : WrittenScalar.typed(value)).asText();
+        if (text.length() > LONGEST || text.chars().anyMatch(c -> Character.isISOControl(c) || isHalf((char) c))) {
+            problems.add(
+                    path, shown(value) + " (expected: at most " + LONGEST + " characters, none of them unprintable)");
+            return null;
+        }
+        return text;
+    }
+
+    /** Characters beyond the first 65,536 are two in Java; protobuf takes no halves, and nobody steers calls by whole ones. */
+    private static boolean isHalf(char c) {
+        return Character.isSurrogate(c);
+    }
+
+    private @Nullable Long time(String path, JsonNode value) {
+        Duration time = TimeText.parse(value.asText());
+        if (time == null) {
+            String unit = value.isNumber() ? " has no unit" : "";
+            problems.add(path, shown(value) + unit + " (expected: a time such as 500ms, 2s or 1m)");
+            return null;
+        }
+        return time.toMillis();
+    }
+
+    private @Nullable Long number(String path, JsonNode value, long most, PolicyFields.Field field) {
+        String text = value.asText().strip();
+        var share = SHARE.matcher(text);
+        if (field.isShare() && share.matches()) {
+            text = share.group(1);
+        }
+        if (!WHOLE.matcher(text).matches() || Math.abs(Long.parseLong(text)) > most) {
+            problems.add(path, shown(value) + " (expected: a whole number)");
+            return null;
+        }
+        return Long.parseLong(text);
+    }
+
+    private @Nullable EnumValueDescriptor choice(String path, JsonNode value, FieldDescriptor descriptor) {
+        String prefix = descriptor.getEnumType().getName();
+        String wanted = PolicyFields.plain(value.asText().replace(" ", ""));
+        wanted = OTHER_NAMES.getOrDefault(wanted, wanted);
+        Set<String> names = new java.util.LinkedHashSet<>();
+        for (EnumValueDescriptor one : descriptor.getEnumType().getValues()) {
+            String name = one.getName().substring(prefix.length() + 1);
+            if (one.getNumber() == 0) {
+                continue;
+            }
+            if (PolicyFields.plain(name).equals(wanted)
+                    || PolicyFields.plain(one.getName()).equals(wanted)) {
+                return one;
+            }
+            names.add(name.toLowerCase(java.util.Locale.ROOT).replace('_', '-'));
+        }
+        problems.add(
+                path,
+                shown(value) + " (expected: " + String.join(", ", names) + Suggestion.forName(value.asText(), names)
+                        + ")");
+        return null;
+    }
+
+    private static String shown(JsonNode value) {
+        return value.isValueNode()
+                ? value.isNull() ? "nothing" : PrintableText.of(value.asText())
+                : value.isArray() ? "a list" : "fields";
+    }
+
+    /** Names as part of a place. */
+    private static String safe(String name) {
+        String shown = PrintableText.of(name);
+        return shown.substring(1, shown.length() - 1);
+    }
+}

@@ -1,0 +1,133 @@
+package dev.store.server.core.traffic;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.ConfigType;
+import dev.store.api.v1.TrafficPolicy;
+import dev.store.api.v1.TrafficRetry;
+import dev.store.api.v1.TrafficRoute;
+import dev.store.api.v1.TrafficRules;
+import dev.store.server.core.records.ContentTrees;
+import io.grpc.Status;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Reads traffic policies from the configuration entries that hold them. */
+public final class PolicyRule {
+    /** Group of the entries, each named as its service. */
+    public static final String GROUP = "store.traffic";
+
+    private static final Set<String> STATUSES = Arrays.stream(Status.Code.values())
+            .map(code -> code.name().toLowerCase(Locale.ROOT))
+            .collect(Collectors.toSet());
+
+    private static final Pattern ZERO_IS_DEFAULT = Pattern.compile(
+            "(retry\\.(budgetPercent|backoff|maxBackoff)|rateLimit\\.(per|burst)|ejection\\.(afterFailures|time)|breaker\\..*)$");
+
+    private final ContentTrees trees;
+
+    /** @param trees reads the contents of entries */
+    public PolicyRule(ContentTrees trees) {
+        this.trees = trees;
+    }
+
+    /**
+     * The policy in a YAML or JSON text. It is checked only as far as every version has checked stored policies.
+     *
+     * @throws dev.store.api.error.StoreException if the text is not a policy
+     */
+    public TrafficPolicy read(String service, ConfigType type, ByteString content) {
+        JsonNode tree = trees.tree(GROUP, service, type, content);
+        try {
+            return read(service, tree, true, note -> {});
+        } catch (StoreException e) {
+            // Older versions read 01 as "1", so a stored policy may be valid only in that reading.
+            return read(service, tree, false, note -> {});
+        }
+    }
+
+    /**
+     * The policy in a text that is about to be published.
+     *
+     * @param notes receives warnings about values that do not mean what they seem to
+     * @throws dev.store.api.error.StoreException if the text must not be published
+     */
+    public TrafficPolicy readDraft(String service, ConfigType type, ByteString content, Consumer<String> notes) {
+        TrafficPolicy policy = read(service, trees.tree(GROUP, service, type, content), true, notes);
+        Problems problems = new Problems();
+        PublicationCheck.run(policy, problems);
+        problems.refuse(service);
+        return policy;
+    }
+
+    private static TrafficPolicy read(
+            String service, @Nullable JsonNode tree, boolean asWritten, Consumer<String> notes) {
+        Problems problems = new Problems();
+        PolicyReader reader = new PolicyReader(problems, asWritten);
+        TrafficPolicy policy = TrafficPolicy.getDefaultInstance();
+        if (tree == null) {
+            problems.add("", "text, or several documents (expected: one document of YAML or JSON)");
+        } else {
+            policy = reader.read(tree);
+            if (!policy.getService().isEmpty() && !policy.getService().equals(service)) {
+                problems.add("service", policy.getService() + " (expected: " + service + ", as its entry is named)");
+            }
+            policy = inOneSpelling(policy.toBuilder().setService(service));
+            if (problems.isEmpty()) {
+                new PolicyCheck(policy, problems).run();
+            }
+        }
+        problems.refuse(service);
+        reader.zeros().stream()
+                .filter(ZERO_IS_DEFAULT.asPredicate())
+                .forEach(position -> notes.accept(position + ": 0 selects the default, as if the field were absent"));
+        return withoutDisabled(policy.toBuilder(), reader.zeros());
+    }
+
+    /** Turns off a mirror or an ejection of 0 percent. In the message, 0 would select the default. */
+    private static TrafficPolicy withoutDisabled(TrafficPolicy.Builder policy, Set<String> zeros) {
+        for (int i = 0; i < policy.getRoutesCount(); i++) {
+            if (zeros.contains("routes[" + i + "].mirror.percent")) {
+                policy.getRoutesBuilder(i).clearMirror();
+            }
+        }
+        if (zeros.contains("ejection.maxPercent")) {
+            policy.getEjectionBuilder().setAfterFailures(-1);
+        }
+        return policy.build();
+    }
+
+    private static TrafficPolicy inOneSpelling(TrafficPolicy.Builder policy) {
+        if (policy.hasRules()) {
+            inOneSpelling(policy.getRulesBuilder());
+        }
+        for (TrafficRoute.Builder route : policy.getRoutesBuilderList()) {
+            if (route.hasRules()) {
+                inOneSpelling(route.getRulesBuilder());
+            }
+            route.getMatchesBuilderList().forEach(match -> {
+                for (int i = 0; i < match.getMethodsCount(); i++) {
+                    match.setMethods(i, match.getMethods(i).toUpperCase(Locale.ROOT));
+                }
+            });
+        }
+        return policy.build();
+    }
+
+    private static void inOneSpelling(TrafficRules.Builder rules) {
+        if (rules.hasRetry()) {
+            TrafficRetry.Builder retry = rules.getRetryBuilder();
+            for (int i = 0; i < retry.getOnCount(); i++) {
+                String on = retry.getOn(i).toLowerCase(Locale.ROOT);
+                String status = on.replace('-', '_');
+                retry.setOn(i, STATUSES.contains(status) ? status : on);
+            }
+        }
+    }
+}

@@ -1,0 +1,213 @@
+package dev.store.server.core.traffic;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
+import dev.store.api.v1.Put;
+import dev.store.api.v1.TrafficVersion;
+import dev.store.raft.keyspace.KeyRecord;
+import dev.store.raft.keyspace.RecordKey;
+import dev.store.raft.keyspace.RecordKind;
+import dev.store.server.core.records.RecordChange;
+import dev.store.server.core.records.RecordView;
+import dev.store.server.core.records.ViewMemory;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** All policies in memory, read from the entries of their group. */
+public final class PolicyView implements RecordView, TrafficPolicies {
+
+    private static final Set<RecordKind> KINDS =
+            EnumSet.of(RecordKind.CONFIG, RecordKind.CONFIG_VERSION, RecordKind.CONFIG_GRAY);
+
+    /**
+     * What a policy needs beside its fields, and how much more these need than encoded. {@code PolicyMemoryTest} compares it with the heap;
+     * long texts need less.
+     */
+    private static final long POLICY_BYTES = 60;
+
+    private static final int FIELDS_FACTOR = 13;
+
+    private record Place(String namespace, String service) {}
+
+    /** Those of one namespace, by service. */
+    private record Policies(NavigableMap<String, TrafficVersion> newest, Map<String, GrayPolicy> grays) {
+        Policies() {
+            this(new ConcurrentSkipListMap<>(), new ConcurrentHashMap<>());
+        }
+    }
+
+    private final PolicyRule rule;
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+    private final ViewMemory memory = ViewMemory.part("traffic policies", 32);
+    private volatile Map<String, Policies> shown = new ConcurrentHashMap<>();
+
+    // Only touched by the thread of the feed.
+    private Map<Place, PolicyRecords> loading = new HashMap<>();
+
+    private long heldBytes;
+
+    /** @param rule reads contents */
+    public PolicyView(PolicyRule rule) {
+        this.rule = rule;
+    }
+
+    @Override
+    public @Nullable TrafficVersion policy(String namespace, String service) {
+        return policies(namespace).get(service);
+    }
+
+    @Override
+    public NavigableMap<String, TrafficVersion> policies(String namespace) {
+        Policies policies = shown.get(namespace);
+        return policies == null ? Collections.emptyNavigableMap() : policies.newest;
+    }
+
+    @Override
+    public Map<String, GrayPolicy> grays(String namespace) {
+        Policies policies = shown.get(namespace);
+        return policies == null ? Map.of() : policies.grays;
+    }
+
+    @Override
+    public void listen(Listener listener) {
+        listeners.add(listener);
+    }
+
+    /** How many there are. */
+    public int count() {
+        return shown.values().stream()
+                .mapToInt(policies -> policies.newest.size())
+                .sum();
+    }
+
+    @Override
+    public Set<RecordKind> kinds() {
+        return KINDS;
+    }
+
+    @Override
+    public ViewMemory memory() {
+        return memory;
+    }
+
+    @Override
+    public boolean needsMemory(String namespace, RecordKind kind, Put put) {
+        Place place = place(namespace, kind, put.getKey());
+        if (place == null) {
+            return false;
+        }
+        return kind == RecordKind.CONFIG_GRAY
+                ? !grays(namespace).containsKey(place.service)
+                : kind == RecordKind.CONFIG && policy(namespace, place.service) == null;
+    }
+
+    /** Whose policy a record belongs to; null if it is another entry. */
+    private static @Nullable Place place(String namespace, RecordKind kind, ByteString key) {
+        return key.startsWith(RecordKey.of(kind, PolicyRule.GROUP))
+                ? new Place(namespace, RecordKey.parts(key, 2).get(1))
+                : null;
+    }
+
+    @Override
+    public void loading() {
+        loading = new HashMap<>();
+    }
+
+    @Override
+    public void load(String namespace, RecordKind kind, ByteString key, KeyRecord present) {
+        collect(loading, namespace, kind, key, present);
+    }
+
+    /** An entry must come before its other records, as it does in the order of keys. */
+    private void collect(
+            Map<Place, PolicyRecords> to, String namespace, RecordKind kind, ByteString key, KeyRecord row) {
+        Place place = place(namespace, kind, key);
+        if (place == null) {
+            return;
+        }
+        if (kind == RecordKind.CONFIG) {
+            to.put(place, new PolicyRecords(rule, namespace, place.service, row));
+        } else if (to.containsKey(place)) {
+            to.get(place).add(kind, key, row);
+        }
+    }
+
+    @Override
+    public void loaded(long revision) {
+        Map<String, Policies> all = new ConcurrentHashMap<>();
+        heldBytes = 0;
+        loading.forEach((place, records) -> show(all, place, records));
+        loading = new HashMap<>();
+        shown = all;
+        memory.holds(heldBytes);
+        listeners.forEach(Listener::replaced);
+    }
+
+    @Override
+    public void apply(long revision, List<RecordChange> changes) {
+        Map<Place, PolicyRecords> written = new HashMap<>();
+        changes.stream()
+                .sorted(Comparator.comparing(change -> change.kind() != RecordKind.CONFIG))
+                .forEachOrdered(change -> {
+                    KeyRecord current = change.current();
+                    if (current != null) {
+                        collect(written, change.namespace(), change.kind(), change.key(), current);
+                    }
+                });
+        written.forEach((place, records) -> show(shown, place, records));
+        memory.holds(heldBytes);
+        withDependents(written.keySet())
+                .forEach(place -> listeners.forEach(listener -> listener.changed(place.namespace, place.service)));
+    }
+
+    /** Adds the services whose {@linkplain ResolvedPolicy resolved policies} include one of the changed ones. */
+    private Set<Place> withDependents(Set<Place> changed) {
+        Set<Place> all = new HashSet<>(changed);
+        for (String namespace : changed.stream().map(Place::namespace).collect(Collectors.toSet())) {
+            boolean grown = true;
+            for (int depth = 0; grown && depth < Limits.TRAFFIC_MERGED_DEPTH; depth++) {
+                grown = all.addAll(Stream.concat(
+                                policies(namespace).values().stream(),
+                                grays(namespace).values().stream().map(GrayPolicy::version))
+                        .map(TrafficVersion::getPolicy)
+                        .filter(policy -> ResolvedPolicy.leadsTo(policy)
+                                .anyMatch(target -> all.contains(new Place(namespace, target))))
+                        .map(policy -> new Place(namespace, policy.getService()))
+                        .toList());
+            }
+        }
+        return all;
+    }
+
+    private void show(Map<String, Policies> all, Place place, PolicyRecords records) {
+        Policies policies = all.computeIfAbsent(place.namespace, name -> new Policies());
+        heldBytes -= bytes(policies, place.service);
+        // In this order, so that who follows a gray version that is promoted never finds the old one.
+        policies.newest.compute(place.service, (service, before) -> records.newest(before));
+        policies.grays.compute(place.service, (service, before) -> records.gray(before));
+        heldBytes += bytes(policies, place.service);
+    }
+
+    private static long bytes(Policies policies, String service) {
+        GrayPolicy gray = policies.grays.get(service);
+        return bytes(policies.newest.get(service))
+                + (gray == null ? 0 : bytes(gray.version()) + (long) FIELDS_FACTOR * gray.ruleBytes());
+    }
+
+    private static long bytes(@Nullable TrafficVersion version) {
+        return version == null ? 0 : POLICY_BYTES + (long) FIELDS_FACTOR * version.getSerializedSize();
+    }
+}

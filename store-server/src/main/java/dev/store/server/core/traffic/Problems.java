@@ -1,0 +1,55 @@
+package dev.store.server.core.traffic;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** What is wrong with a policy, by place. */
+final class Problems {
+    /** Past these nobody reads on. */
+    private static final int SHOWN = 5;
+
+    private record Problem(String path, String reason) {}
+
+    private final List<Problem> found = new ArrayList<>();
+    private int more;
+
+    /**
+     * Notes something.
+     *
+     * @param path such as {@code routes[2].targets[0].weight}
+     * @param reason the value, and in brackets what was expected
+     */
+    void add(String path, String reason) {
+        if (found.size() < SHOWN) {
+            found.add(new Problem(path, reason));
+        } else {
+            more++;
+        }
+    }
+
+    boolean isEmpty() {
+        return found.isEmpty();
+    }
+
+    /** Refuses the policy of a service if something is wrong with it. */
+    void refuse(String service) {
+        if (found.isEmpty()) {
+            return;
+        }
+        Problem first = found.get(0);
+        throw new StoreException(
+                ErrorCode.SCHEMA_VIOLATED,
+                "traffic policy of " + service + ": "
+                        + found.stream()
+                                .map(problem ->
+                                        problem.path.isEmpty() ? problem.reason : problem.path + ": " + problem.reason)
+                                .collect(Collectors.joining("; "))
+                        + (more > 0 ? "; and " + more + " more" : ""),
+                Map.of("path", first.path, "reason", first.reason),
+                null);
+    }
+}

@@ -1,0 +1,241 @@
+package dev.store.server.core.traffic;
+
+import dev.store.api.Limits;
+import dev.store.api.v1.TrafficMatch;
+import dev.store.api.v1.TrafficPolicy;
+import dev.store.api.v1.TrafficRoute;
+import dev.store.api.v1.TrafficTarget;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A traffic policy in which each route to another service continues with that service's routes, so that a canary release also
+ * holds for calls that come through a gateway policy. xDS has no way to chain route tables, so the routes are merged here.
+ *
+ * <p>A target that names a subset selects instances directly, and is not followed. Neither is a route that leads back to a service
+ * that the call has already passed: the call then goes to the instances of the service that has this route.
+ */
+public final class ResolvedPolicy {
+    /** Bounds the time that resolving takes, whatever the policies of other teams say. */
+    private static final int MAX_STEPS = 100_000;
+
+    /** A combination of an outer route with one route for each of the targets that were followed so far. */
+    private record Branch(FlatRoute route, Map<TrafficTarget, List<TrafficTarget>> replaced) {}
+
+    private final TrafficPolicy policy;
+    private final Function<String, @Nullable TrafficPolicy> lookup;
+    private final Map<String, TrafficPolicy> used = new TreeMap<>();
+    private final Set<String> notes = new LinkedHashSet<>();
+    private final List<FlatRoute> routes;
+    private int steps;
+
+    /**
+     * Resolves a policy.
+     *
+     * @param policy must name its service
+     * @param lookup the policy of another service in the same namespace; null if it has none, or if the caller may not read the service
+     */
+    public ResolvedPolicy(TrafficPolicy policy, Function<String, @Nullable TrafficPolicy> lookup) {
+        this.policy = policy;
+        this.lookup = lookup;
+        this.routes = resolve(policy, List.of());
+    }
+
+    /** The routes in order. The last route matches every call. */
+    public List<FlatRoute> routes() {
+        return routes;
+    }
+
+    /** The routes of other services that could not be merged, described for people. */
+    public Set<String> notes() {
+        return notes;
+    }
+
+    /** The policies of the other services that were followed, by service. */
+    public Map<String, TrafficPolicy> followed() {
+        return used;
+    }
+
+    /** The services whose routes a policy continues with. */
+    static Stream<String> leadsTo(TrafficPolicy policy) {
+        return policy.getRoutesList().stream()
+                .flatMap(route -> route.getTargetsList().stream())
+                .filter(target ->
+                        target.getSubset().isEmpty() && !target.getService().isEmpty())
+                .map(TrafficTarget::getService);
+    }
+
+    /** The routes as a policy for the Java client, in the same order and without the fields that only proxies apply. */
+    public TrafficPolicy asPolicy() {
+        TrafficPolicy.Builder merged = policy.toBuilder().clearRoutes().clearSubsets();
+        for (TrafficPolicy definer :
+                Stream.concat(Stream.of(policy), used.values().stream()).toList()) {
+            definer.getSubsetsList()
+                    .forEach(subset -> merged.addSubsets(
+                            subset.toBuilder().setName(FlatRoute.qualified(subset.getName(), definer.getService()))));
+        }
+        for (FlatRoute route : routes) {
+            merged.addRoutesBuilder()
+                    .setName(route.action().getName())
+                    .addMatches(route.match())
+                    .addAllTargets(route.targets())
+                    .setRules(route.action().getRules());
+        }
+        return merged.build();
+    }
+
+    /** @param passed the services that a call has passed before it reaches this policy */
+    private List<FlatRoute> resolve(TrafficPolicy of, List<String> passed) {
+        List<String> chain =
+                Stream.concat(passed.stream(), Stream.of(of.getService())).toList();
+        Map<String, List<FlatRoute>> inner = new HashMap<>();
+        List<FlatRoute> resolved = new ArrayList<>();
+        long bytes = 0;
+        for (FlatRoute route : FlatRoute.of(of)) {
+            steps++;
+            List<FlatRoute> merged = follow(route, chain, inner);
+            if (merged.size() > 1 || !merged.get(0).followed().isEmpty()) {
+                bytes += merged.stream().mapToLong(ResolvedPolicy::bytes).sum();
+                if (bytes > Limits.TRAFFIC_MERGED_BYTES) {
+                    merged = tooLarge(route, chain);
+                }
+            }
+            resolved.addAll(merged);
+        }
+        return resolved;
+    }
+
+    static long bytes(FlatRoute route) {
+        return route.match().getSerializedSize() + (long) route.action().getSerializedSize();
+    }
+
+    private List<FlatRoute> tooLarge(FlatRoute route, List<String> chain) {
+        notes.add("route " + route.action().getName() + " of " + chain.get(chain.size() - 1)
+                + " ignores the policies of its targets, because the merged routes would be too large");
+        return List.of(route);
+    }
+
+    private List<FlatRoute> follow(FlatRoute route, List<String> chain, Map<String, List<FlatRoute>> inner) {
+        String service = chain.get(chain.size() - 1);
+        List<Branch> branches = List.of(new Branch(route, Map.of()));
+        for (TrafficTarget target : route.action().getTargetsList()) {
+            if (!target.getSubset().isEmpty() || target.getService().equals(service) || target.getWeight() == 0) {
+                continue;
+            }
+            if (chain.contains(target.getService())) {
+                List<TrafficTarget> own = List.of(TrafficTarget.newBuilder()
+                        .setService(service)
+                        .setWeight(FlatRoute.TOTAL_WEIGHT)
+                        .build());
+                branches = branches.stream()
+                        .map(branch -> new Branch(branch.route, with(branch.replaced, target, own)))
+                        .toList();
+                continue;
+            }
+            List<FlatRoute> next = inner.computeIfAbsent(target.getService(), other -> routesOf(other, chain));
+            steps += (int) Math.min(MAX_STEPS + 1L, (long) branches.size() * next.size());
+            if (!next.isEmpty() && steps > MAX_STEPS) {
+                steps = MAX_STEPS;
+                return tooLarge(route, chain);
+            }
+            if (!next.isEmpty()) {
+                branches = branches.stream()
+                        .flatMap(branch -> split(branch, target, next).stream())
+                        .toList();
+            }
+        }
+        return branches.stream().map(ResolvedPolicy::finish).toList();
+    }
+
+    /** Empty if the service has no policy to follow. */
+    private List<FlatRoute> routesOf(String service, List<String> chain) {
+        TrafficPolicy other = lookup.apply(service);
+        if (other == null) {
+            return List.of();
+        }
+        if (chain.size() > Limits.TRAFFIC_MERGED_DEPTH || steps >= MAX_STEPS) {
+            notes.add("the policy of " + service + " is ignored, because too many policies lead up to it");
+            return List.of();
+        }
+        used.put(service, other);
+        return resolve(other, chain);
+    }
+
+    /** Divides a branch by the routes of one target. */
+    private List<Branch> split(Branch branch, TrafficTarget target, List<FlatRoute> inner) {
+        FlatRoute outer = branch.route;
+        boolean onlyTarget = target.getWeight() == FlatRoute.TOTAL_WEIGHT;
+        List<Branch> parts = new ArrayList<>();
+        for (FlatRoute next : inner) {
+            String name = next.action().getName();
+            String label = (name.isEmpty() ? "the default route" : "route " + name) + " of " + target.getService();
+            if (!RouteMerge.isPossible(outer, next)) {
+                notes.add(label + " is skipped behind route " + outer.action().getName()
+                        + ": its pathRegex must start with the literal text "
+                        + outer.change().replacement());
+                continue;
+            }
+            List<PathCondition> paths = RouteMerge.paths(outer, next);
+            TrafficMatch conditions = paths.isEmpty() ? null : RouteMerge.conditions(outer, next);
+            if (conditions == null) {
+                continue;
+            }
+            List<String> followed = new ArrayList<>(outer.followed());
+            followed.add(label);
+            followed.addAll(next.followed());
+            // A proxy has one timeout and one rewrite for all targets of a route, so only a sole target can contribute
+            // its own.
+            FlatRoute merged = new FlatRoute(
+                    paths,
+                    conditions,
+                    onlyTarget
+                            ? RouteMerge.action(outer.action(), next.action()).build()
+                            : outer.action(),
+                    onlyTarget ? outer.change().then(next.change()) : outer.change(),
+                    onlyTarget && outer.bucket().isEmpty() ? next.bucket() : outer.bucket(),
+                    next.hashHeader().isEmpty() ? outer.hashHeader() : next.hashHeader(),
+                    followed);
+            parts.add(new Branch(
+                    merged, with(branch.replaced, target, next.action().getTargetsList())));
+            if (paths.equals(outer.paths()) && conditions.equals(outer.conditions())) {
+                return parts;
+            }
+        }
+        parts.add(branch);
+        return parts;
+    }
+
+    private static Map<TrafficTarget, List<TrafficTarget>> with(
+            Map<TrafficTarget, List<TrafficTarget>> replaced, TrafficTarget target, List<TrafficTarget> by) {
+        Map<TrafficTarget, List<TrafficTarget>> more = new HashMap<>(replaced);
+        more.put(target, by);
+        return more;
+    }
+
+    private static FlatRoute finish(Branch branch) {
+        FlatRoute route = branch.route;
+        if (branch.replaced.isEmpty()) {
+            return route;
+        }
+        TrafficRoute action = route.action().toBuilder()
+                .clearTargets()
+                .addAllTargets(RouteMerge.targets(route.action().getTargetsList(), branch.replaced))
+                .build();
+        return new FlatRoute(
+                route.paths(),
+                route.conditions(),
+                action,
+                route.change(),
+                route.bucket(),
+                route.hashHeader(),
+                route.followed());
+    }
+}

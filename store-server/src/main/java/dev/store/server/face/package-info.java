@@ -1,5 +1,0 @@
-/** What a face of the keyspace is to the node that it belongs to, and what it is given to work with. */
-@NullMarked
-package dev.store.server.face;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Whom a gray release chooses, be it one of a configuration entry or of a traffic policy. */
-@NullMarked
-package dev.store.server.gray;
-
-import org.jspecify.annotations.NullMarked;

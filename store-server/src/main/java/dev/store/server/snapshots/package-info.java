@@ -1,5 +1,0 @@
-/** Copies of the whole state, streamed to whoever asks for one in whichever protocol. */
-@NullMarked
-package dev.store.server.snapshots;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Certificates of a node: read, renewed while it runs, checked on each connection that is encrypted. */
-@NullMarked
-package dev.store.server.tls;
-
-import org.jspecify.annotations.NullMarked;

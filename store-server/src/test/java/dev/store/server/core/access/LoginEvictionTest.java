@@ -1,0 +1,79 @@
+package dev.store.server.core.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
+import dev.store.raft.v1.AccessLoginRecord;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class LoginEvictionTest {
+    private static final long NOW = 5_000;
+    private static final String JOB = "store.v1 10.0.0.2";
+
+    private final List<Stored<AccessLoginRecord>> logins = new ArrayList<>();
+
+    @Test
+    void aJobEvictsItsOwnLoginsAndNotAnIdleOneOfAnotherOrigin() {
+        add("store.v1 10.0.0.1", Long.MAX_VALUE);
+        fill();
+
+        assertThat(LoginEviction.choose(logins, JOB, Limits.LOGINS_PER_USER, id -> 0, NOW))
+                .containsExactly(1L);
+        assertThat(LoginEviction.choose(logins, JOB, Limits.LOGINS_PER_USER, id -> id == 1 ? NOW : 0, NOW))
+                .containsExactly(2L);
+    }
+
+    @Test
+    void anExpiredLoginMakesEnoughRoom() {
+        add(JOB, Long.MAX_VALUE);
+        add("store.v1 10.0.0.1", NOW);
+        fill();
+
+        assertThat(LoginEviction.choose(logins, JOB, Limits.LOGINS_PER_USER, id -> 0, NOW))
+                .containsExactly(1L);
+    }
+
+    @Test
+    void aFleetOnManyHostsEvictsNothingUntilItsLimit() {
+        while (logins.size() < Limits.LOGINS_PER_FLEET - 1) {
+            add("store.v1 host" + logins.size(), Long.MAX_VALUE);
+        }
+        int limit = LoginEviction.userLimit(logins.size());
+        assertThat(LoginEviction.choose(logins, JOB, limit, id -> 0, NOW)).isEmpty();
+
+        add(JOB, Long.MAX_VALUE);
+
+        assertThat(LoginEviction.choose(logins, JOB, limit, id -> 0, NOW)).containsExactly(0L);
+    }
+
+    @Test
+    void aFleetStopsGrowingWhenHalfOfTheClustersLoginsAreTaken() {
+        while (logins.size() < 2 * Limits.LOGINS_PER_USER) {
+            add("store.v1 host" + logins.size(), Long.MAX_VALUE);
+        }
+
+        assertThat(LoginEviction.choose(logins, JOB, LoginEviction.userLimit(Limits.LOGINS / 2), id -> 0, NOW))
+                .containsExactly(0L);
+    }
+
+    private void fill() {
+        while (logins.size() < Limits.LOGINS_PER_USER) {
+            add(JOB, Long.MAX_VALUE);
+        }
+    }
+
+    /** Its id and its time of creation are its position. */
+    private void add(String origin, long expiresAtMs) {
+        int id = logins.size();
+        AccessLoginRecord login = AccessLoginRecord.newBuilder()
+                .setHash(ByteString.copyFrom(ByteBuffer.allocate(32).putLong(id).array()))
+                .setOrigin(origin)
+                .setExpiresAtMs(expiresAtMs)
+                .build();
+        logins.add(new Stored<>("alice", login, id, id));
+    }
+}

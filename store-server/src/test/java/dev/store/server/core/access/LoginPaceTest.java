@@ -1,0 +1,77 @@
+package dev.store.server.core.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class LoginPaceTest {
+    private final AtomicLong nanos = new AtomicLong();
+    private final LoginPace pace = new LoginPace(nanos::get);
+
+    @Test
+    void eachWrongPasswordMakesTheNextTryWaitLongerUpToSomeSeconds() {
+        wrong(3);
+        assertThat(waitMs("alice", "a")).isBetween(250L, 251L);
+        pass(Duration.ofMillis(251));
+        wrong(1);
+        assertThat(waitMs("alice", "a")).isBetween(500L, 501L);
+        for (int i = 0; i < 30; i++) {
+            pass(Duration.ofSeconds(9));
+            wrong(1);
+        }
+        assertThat(waitMs("alice", "a")).isBetween(8_000L, 8_001L);
+    }
+
+    @Test
+    void othersAndOtherPlacesDoNotWait() {
+        wrong(5);
+
+        assertThat(waitMs("alice", "b")).isZero();
+        assertThat(waitMs("bob", "a")).isZero();
+    }
+
+    @Test
+    void afterAWrongOneOnlyOneIsTriedAtATime() {
+        wrong(3);
+        pass(Duration.ofMillis(251));
+
+        assertThat(waitMs("alice", "a")).isZero();
+        assertThat(waitMs("alice", "a")).isPositive();
+    }
+
+    @Test
+    void aRightPasswordAndTenMinutesMakeAllForgotten() {
+        wrong(5);
+        pace.right("alice", "a");
+        assertThat(waitMs("alice", "a")).isZero();
+
+        wrong(5);
+        pass(Duration.ofMinutes(11));
+        assertThat(waitMs("alice", "a")).isZero();
+    }
+
+    private void wrong(int times) {
+        for (int i = 0; i < times; i++) {
+            pace.wrong("alice", "a");
+        }
+    }
+
+    private void pass(Duration time) {
+        nanos.addAndGet(time.toNanos());
+    }
+
+    private long waitMs(String user, String address) {
+        Throwable slowed = catchThrowable(() -> pace.begin(user, address));
+        if (slowed == null) {
+            return 0;
+        }
+        assertThat(slowed).isInstanceOfSatisfying(StoreException.class, error -> assertThat(error.code())
+                .isEqualTo(ErrorCode.LOGIN_SLOWED));
+        return Long.parseLong(((StoreException) slowed).details().getOrDefault("retry_after_ms", "0"));
+    }
+}

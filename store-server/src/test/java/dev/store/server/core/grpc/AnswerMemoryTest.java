@@ -1,0 +1,75 @@
+package dev.store.server.core.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.GrpcErrors;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(30)
+class AnswerMemoryTest {
+    private static final Duration LONG = Duration.ofMinutes(5);
+
+    private final AtomicLong nanos = new AtomicLong();
+    private final AnswerMemory memory = new AnswerMemory(100, nanos::get);
+    private final List<String> cutOff = new ArrayList<>();
+
+    private AnswerMemory.Held hold(String caller, int bytes) {
+        return memory.hold(bytes, () -> cutOff.add(caller));
+    }
+
+    @Test
+    void oneAnswerMayGoPastTheShareAndTheNextOnesWaitInOrder() {
+        AnswerMemory.Held large = hold("first", 500);
+        List<Integer> served = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            int number = i;
+            var unused = memory.room(LONG).thenRun(() -> {
+                served.add(number);
+                hold("next", 60);
+            });
+        }
+        assertThat(served).isEmpty();
+
+        memory.release(large);
+        memory.release(large);
+
+        assertThat(served).as("two are past the share").containsExactly(0, 1);
+        assertThat(memory.heldBytes()).isEqualTo(120);
+        assertThat(cutOff).isEmpty();
+    }
+
+    @Test
+    void whoWaitsInVainIsToldHowMuchIsUnderWay() {
+        hold("slow", 100);
+
+        CompletableFuture<Void> room = memory.room(Duration.ofMillis(10));
+
+        assertThatThrownBy(room::join).satisfies(failure -> {
+            assertThat(GrpcErrors.fromGrpc(failure).code()).isEqualTo(ErrorCode.OVERLOADED);
+            assertThat(failure).hasMessageContaining("answers under way: 100 bytes (expected: less than 100");
+        });
+    }
+
+    @Test
+    void theEldestWhoDoesNotTakeAnAnswerIsCutOffWhenOthersWait() {
+        hold("slow", 60);
+        nanos.addAndGet(TimeUnit.SECONDS.toNanos(40));
+        hold("new", 60);
+        memory.room(LONG).isDone();
+        assertThat(cutOff).isEmpty();
+
+        nanos.addAndGet(TimeUnit.SECONDS.toNanos(21));
+        memory.room(LONG).isDone();
+
+        assertThat(cutOff).containsExactly("slow");
+    }
+}

@@ -1,0 +1,33 @@
+package dev.store.server.core.grpc;
+
+import dev.store.api.v1.KVGrpc;
+import io.grpc.Status;
+import java.util.concurrent.TimeUnit;
+import org.openjdk.jmh.annotations.Benchmark;
+import org.openjdk.jmh.annotations.BenchmarkMode;
+import org.openjdk.jmh.annotations.Fork;
+import org.openjdk.jmh.annotations.Measurement;
+import org.openjdk.jmh.annotations.Mode;
+import org.openjdk.jmh.annotations.OutputTimeUnit;
+import org.openjdk.jmh.annotations.Scope;
+import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.Warmup;
+
+/** What a call pays for being counted and timed. */
+@State(Scope.Benchmark)
+@BenchmarkMode(Mode.AverageTime)
+@OutputTimeUnit(TimeUnit.NANOSECONDS)
+@Fork(1)
+@Warmup(iterations = 3, time = 1)
+@Measurement(iterations = 5, time = 1)
+public class CallFiguresBenchmark {
+    private final CallFigures figures = new CallFigures();
+
+    /** The look at the clock at the begin, and all that is done at the end. */
+    @Benchmark
+    public void oneCall() {
+        CallFigures.OfMethod method = figures.of(KVGrpc.getPutMethod());
+        long startedAt = System.nanoTime();
+        method.ended(Status.Code.OK, System.nanoTime() - startedAt);
+    }
+}

@@ -1,0 +1,37 @@
+package dev.store.server.core.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Context;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class CallTimeTest {
+    private static final Duration OTHERWISE = Duration.ofSeconds(7);
+
+    @Test
+    void aCallWithoutADeadlineHasTheTimeThatItIsGiven() {
+        assertThat(CallTime.left(OTHERWISE)).isEqualTo(OTHERWISE);
+        assertThat(CallTime.left()).isGreaterThan(Duration.ofHours(1));
+    }
+
+    @Test
+    void whatGoesWrongIsToldBeforeTheCallerGivesUp() throws Exception {
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        try (Context.CancellableContext call = Context.ROOT.withDeadlineAfter(100, TimeUnit.SECONDS, timer)) {
+            assertThat(call.call(() -> CallTime.left(OTHERWISE)))
+                    .isBetween(Duration.ofSeconds(90), Duration.ofMillis(99_750));
+        } finally {
+            timer.shutdownNow();
+        }
+    }
+
+    @Test
+    void ofAShortTimeOnlyAPartIsSetAside() {
+        assertThat(CallTime.answerable(80_000_000)).isEqualTo(Duration.ofMillis(70));
+        assertThat(CallTime.answerable(-5)).isEqualTo(Duration.ofNanos(1));
+    }
+}

@@ -1,0 +1,14 @@
+package dev.store.server.core.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class GrpcPortTest {
+    @Test
+    void membersMayAlwaysPingAsOftenAsTheyDo() {
+        assertThat(GrpcPort.permittedMillis(Duration.ofHours(1))).isLessThan(GrpcPort.MEMBERS_PING.toMillis());
+        assertThat(GrpcPort.permittedMillis(Duration.ofSeconds(1))).isEqualTo(1_000);
+    }
+}

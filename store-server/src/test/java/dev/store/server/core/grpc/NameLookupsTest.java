@@ -1,0 +1,105 @@
+package dev.store.server.core.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Names without a server behind them: they answer when the test says so. */
+@Timeout(30)
+class NameLookupsTest {
+    private static final Duration SOON = Duration.ofSeconds(10);
+
+    private volatile CountDownLatch answers = new CountDownLatch(1);
+    private final AtomicInteger asked = new AtomicInteger();
+    private final AtomicLong nanos = new AtomicLong();
+    private volatile boolean allHang;
+    private final NameLookups names = new NameLookups(this::resolve, nanos::get);
+
+    private InetAddress[] resolve(String name) throws UnknownHostException {
+        asked.incrementAndGet();
+        if (allHang || name.startsWith("dead")) {
+            try {
+                answers.await();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            throw new UnknownHostException(name);
+        }
+        return new InetAddress[] {InetAddress.getLoopbackAddress()};
+    }
+
+    @AfterEach
+    void stop() {
+        answers.countDown();
+        names.close();
+    }
+
+    @Test
+    void namesThatWereFoundDoNotWaitForThoseThatAreDead() {
+        assertThat(names.find("web", 1_000)).succeedsWithin(SOON);
+        List<CompletableFuture<InetAddress>> dead = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            dead.add(names.find("dead" + i, 1_000));
+        }
+
+        int before = asked.get();
+        assertThat(names.find("web", 60_000)).succeedsWithin(SOON);
+
+        assertThat(asked.get()).isGreaterThan(before);
+        assertThat(dead).noneMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void newNamesDoNotWaitForThoseThatFailAgainAndAgain() {
+        List<CompletableFuture<InetAddress>> dead = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            dead.add(names.find("dead" + i, 1));
+        }
+        answers.countDown();
+        assertThat(dead).allSatisfy(lookup -> assertThat(lookup).failsWithin(SOON));
+        answers = new CountDownLatch(1);
+        for (int i = 0; i < 20; i++) {
+            assertThat(names.find("dead" + i, 1))
+                    .as("what it said last time")
+                    .failsWithin(SOON)
+                    .withThrowableThat()
+                    .withMessageContaining("name not resolved: dead" + i);
+        }
+
+        assertThat(names.find("web", 1)).succeedsWithin(SOON);
+    }
+
+    @Test
+    void oneNameIsAskedForOnceAtATime() {
+        CompletableFuture<InetAddress> first = names.find("dead", 1_000);
+        CompletableFuture<InetAddress> second = names.find("dead", 1_000);
+        answers.countDown();
+
+        assertThat(first).failsWithin(SOON).withThrowableThat().withMessageContaining("name not resolved: dead");
+        assertThat(second).failsWithin(SOON);
+        assertThat(asked).hasValue(1);
+    }
+
+    @Test
+    void whatWasFoundHoldsForAWhile() {
+        assertThat(names.find("web", 1)).succeedsWithin(SOON);
+        allHang = true;
+        assertThat(names.find("web", 1)).succeedsWithin(SOON);
+
+        nanos.addAndGet(Duration.ofMinutes(11).toNanos());
+        CompletableFuture<InetAddress> late = names.find("web", 1);
+        answers.countDown();
+        assertThat(late).failsWithin(SOON);
+    }
+}

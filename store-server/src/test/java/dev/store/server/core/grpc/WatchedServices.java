@@ -1,0 +1,145 @@
+package dev.store.server.core.grpc;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.GetRequest;
+import dev.store.api.v1.GetResponse;
+import dev.store.api.v1.KVGrpc;
+import dev.store.api.v1.LeaseGrpc;
+import dev.store.api.v1.PutResponse;
+import dev.store.api.v1.RangeRequest;
+import dev.store.api.v1.WatchGrpc;
+import dev.store.api.v1.WatchRequest;
+import dev.store.raft.Caller;
+import dev.store.raft.access.Demand;
+import dev.store.raft.access.NameSpan;
+import io.grpc.Context;
+import io.grpc.Deadline;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServiceDescriptor;
+import io.grpc.inprocess.InProcessServerBuilder;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Services that note what reaches them, and answer when a test says so. */
+final class WatchedServices {
+    private static final AccessKind KEYS = AccessKind.ACCESS_KIND_KEYS;
+
+    private static final Rule<RangeRequest> RANGE =
+            Rule.read(KEYS, request -> NameSpan.of(request.getRange().getKeys()));
+
+    final List<String> served = new ArrayList<>();
+    final CompletableFuture<GetResponse> got = new CompletableFuture<>();
+    final CompletableFuture<PutResponse> put = new CompletableFuture<>();
+    /** Of the last get. */
+    @Nullable
+    Deadline deadline;
+
+    /** The streams, the first one first. */
+    final List<ServerCallStreamObserver<?>> calls = new ArrayList<>();
+
+    InProcessServerBuilder addTo(InProcessServerBuilder port) {
+        return port.addService(new ServiceMethods(
+                                only(
+                                        KVGrpc.getServiceDescriptor(),
+                                        KVGrpc.getGetMethod(),
+                                        KVGrpc.getPutMethod(),
+                                        KVGrpc.getStreamRangeMethod()),
+                                Caller.STORE)
+                        .answer(KVGrpc.getGetMethod(), Rule.read(KEYS, WatchedServices::name), this::served)
+                        .answer(
+                                KVGrpc.getPutMethod(),
+                                Rule.write(
+                                        KEYS,
+                                        request -> NameSpan.of(request.getPut().getKey())),
+                                (caller, request) -> put)
+                        .serve(KVGrpc.getStreamRangeMethod(), RANGE, (caller, request, call) -> {
+                            served.add("range "
+                                    + request.getRange().getKeys().getPrefix().toStringUtf8());
+                            remember(call);
+                        })
+                        .bound())
+                .addService(new ServiceMethods(
+                                only(LeaseGrpc.getServiceDescriptor(), LeaseGrpc.getKeepAliveMethod()), Caller.STORE)
+                        .open(LeaseGrpc.getKeepAliveMethod(), Rule.leases(), (caller, call) -> {
+                            remember(call);
+                            return requests(request -> "keep alive");
+                        })
+                        .bound())
+                .addService(new ServiceMethods(
+                                only(WatchGrpc.getServiceDescriptor(), WatchGrpc.getWatchMethod()), Caller.STORE)
+                        .open(
+                                WatchGrpc.getWatchMethod(),
+                                Rule.<WatchRequest>shows((rights, caller, request) ->
+                                                rights.demand(Demand.read(KEYS, "default", NameSpan.of(key(request)))))
+                                        .each(),
+                                (caller, call) -> {
+                                    remember(call);
+                                    return requests(
+                                            request -> "watch " + key(request).toStringUtf8());
+                                })
+                        .bound());
+    }
+
+    private CompletableFuture<GetResponse> served(Caller caller, GetRequest request) {
+        String key = request.getKey().toStringUtf8();
+        if (key.equals("app/defect")) {
+            throw new IllegalStateException("a defect");
+        }
+        served.add("get " + key);
+        deadline = Context.current().getDeadline();
+        return got;
+    }
+
+    private static NameSpan name(GetRequest request) {
+        if (request.getKey().toStringUtf8().equals("must not be judged")) {
+            throw new AssertionError("judged");
+        }
+        return NameSpan.of(request.getKey());
+    }
+
+    private <Q> StreamObserver<Q> requests(Function<Q, String> words) {
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(Q request) {
+                served.add(words.apply(request));
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                // The handler of the call has been told already.
+            }
+
+            @Override
+            public void onCompleted() {
+                served.add("end");
+            }
+        };
+    }
+
+    private void remember(ServerCallStreamObserver<?> call) {
+        call.setOnCancelHandler(() -> served.add("gone"));
+        calls.add(call);
+    }
+
+    /** Answers the first stream. */
+    @SuppressWarnings("unchecked")
+    <A> void answer(A answer) {
+        ((ServerCallStreamObserver<A>) calls.get(0)).onNext(answer);
+    }
+
+    static ByteString key(WatchRequest request) {
+        return request.getCreate().getKeys().getKey();
+    }
+
+    private static ServiceDescriptor only(ServiceDescriptor service, MethodDescriptor<?, ?>... methods) {
+        ServiceDescriptor.Builder part = ServiceDescriptor.newBuilder(service.getName());
+        List.of(methods).forEach(part::addMethod);
+        return part.build();
+    }
+}

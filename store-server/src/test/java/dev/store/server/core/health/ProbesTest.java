@@ -1,0 +1,123 @@
+package dev.store.server.core.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.api.v1.MemberRole;
+import dev.store.raft.ReplicaInfo;
+import dev.store.raft.ReplicaInfo.MemberAddress;
+import dev.store.server.testing.OneNode;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** What a node says to who decides whether it gets calls, and whether it is started again. */
+class ProbesTest extends OneNode {
+    private static final MemberAddress VOTER = new MemberAddress(1, "n1", "127.0.0.1:1", "127.0.0.1:2", false);
+    private static final MemberAddress ADDED = new MemberAddress(1, "n1", "127.0.0.1:1", "127.0.0.1:2", true);
+
+    private static ReplicaInfo info(@Nullable String leader, long applied, boolean ready, MemberAddress self) {
+        return new ReplicaInfo(
+                1, 1, "n1", MemberRole.MEMBER_ROLE_FOLLOWER, 3, leader, 5, applied, 40, ready, List.of(self));
+    }
+
+    private static List<String> failures(List<Check> checks) {
+        return checks.stream()
+                .filter(check -> !check.passed())
+                .map(Check::remark)
+                .toList();
+    }
+
+    private static void livesAndHasStarted(Glance glance) {
+        assertThat(failures(glance.lives())).isEmpty();
+        assertThat(failures(glance.hasStarted())).isEmpty();
+    }
+
+    @Test
+    void aMemberThatKeepsUpIsReady() {
+        Glance glance = new Glance(info("n2", 40, true, VOTER), false, false);
+
+        livesAndHasStarted(glance);
+        assertThat(failures(glance.isReady())).isEmpty();
+    }
+
+    /** To start it again would not bring the others back. */
+    @Test
+    void withoutALeaderAMemberIsNotReadyButLives() {
+        Glance glance = new Glance(info(null, 40, false, VOTER), false, false);
+
+        livesAndHasStarted(glance);
+        assertThat(failures(glance.isReady())).containsExactly("no leader is known");
+        livesAndHasStarted(new Glance(info(null, -1, false, VOTER), false, false));
+    }
+
+    @Test
+    void aNodeThatWaitsToBeAddedIsNotReadyButLives() {
+        Glance glance = new Glance(info(null, -1, false, ADDED), false, false);
+
+        livesAndHasStarted(glance);
+        assertThat(failures(glance.isReady())).contains("the node waits to be added to a cluster");
+    }
+
+    @Test
+    void aMemberThatIsSentItsStateIsStillStarting() {
+        Glance glance = new Glance(info("n2", -1, false, VOTER), false, false);
+
+        assertThat(failures(glance.lives())).isEmpty();
+        assertThat(failures(glance.hasStarted())).containsExactly("it is being sent by another member");
+        assertThat(failures(glance.isReady())).containsExactly("applied -1 of 40 entries");
+    }
+
+    /** Else the disks of all members, which fill up together, would keep away who wants to delete. */
+    @Test
+    void aMemberWhoseDiskIsFullIsReadyAndSaysSo() {
+        Glance glance = new Glance(info("n2", 40, true, VOTER), false, true);
+
+        livesAndHasStarted(glance);
+        assertThat(failures(glance.isReady())).isEmpty();
+        assertThat(Probes.text("readyz", glance.isReady(), true))
+                .endsWith("[+]disk ok: so full that only deletions are stored\nreadyz check passed\n");
+    }
+
+    @Test
+    void aNodeThatStopsIsNotReadyButLives() {
+        Glance glance = new Glance(info("n2", 40, true, VOTER), true, false);
+
+        livesAndHasStarted(glance);
+        assertThat(failures(glance.isReady())).containsExactly("the node stops");
+    }
+
+    @Test
+    void whatFailedIsToldAsKubernetesDoes() {
+        Glance glance = new Glance(info(null, 40, false, VOTER), false, false);
+
+        assertThat(Probes.text("readyz", glance.isReady(), false)).isEqualTo("""
+                        [+]running ok
+                        [+]member ok
+                        [-]leader failed: no leader is known
+                        [+]applied ok
+                        [+]disk ok
+                        readyz check failed
+                        """);
+    }
+
+    @Test
+    void eachProbeIsAnsweredWhereClientsConnect() throws Exception {
+        for (String path : List.of("/livez", "/startupz", "/readyz")) {
+            HttpResponse<String> brief = get(path);
+            assertThat(brief.statusCode()).isEqualTo(200);
+            assertThat(brief.body()).isEqualTo("ok");
+            assertThat(brief.headers().firstValue("content-type")).hasValue("text/plain; charset=utf-8");
+            assertThat(get(path + "?verbose").body()).startsWith("[+]").endsWith("z check passed\n");
+        }
+    }
+
+    private HttpResponse<String> get(String path) throws Exception {
+        URI address = URI.create("http://" + node().clientEndpoint() + path);
+        return HttpClient.newHttpClient().send(HttpRequest.newBuilder(address).build(), BodyHandlers.ofString());
+    }
+}

@@ -1,0 +1,117 @@
+package dev.store.server.core.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.linecorp.armeria.common.HttpResponse;
+import dev.store.server.core.grpc.CertificateName;
+import dev.store.server.core.grpc.ClientCertificate;
+import dev.store.server.core.grpc.ForeignServices;
+import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.grpc.GrpcPort;
+import dev.store.server.settings.ClientSettings;
+import dev.store.server.settings.Endpoint;
+import dev.store.server.settings.SettingsLoader;
+import dev.store.server.settings.SettingsSources;
+import dev.store.server.testing.EventLoops;
+import dev.store.server.testing.TestAuthority;
+import dev.store.server.core.tls.NodeTls;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.protobuf.services.HealthStatusManager;
+import io.netty.pkitesting.X509Bundle;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(60)
+class EncryptedHttpPortTest {
+    private static final Endpoint ANY = new Endpoint("127.0.0.1", 0);
+
+    @TempDir
+    Path folder;
+
+    /** Notes for whom a guest calls. */
+    private static final class Names implements ServerInterceptor {
+        private final List<@Nullable String> seen = Collections.synchronizedList(new ArrayList<>());
+
+        @Override
+        public <Q, A> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            String certificate = headers.get(CertificateName.HEADER);
+            seen.add(
+                    certificate == null
+                            ? null
+                            : ClientCertificate.decode(certificate).userNames().get(0));
+            return next.startCall(call, headers);
+        }
+    }
+
+    @Test
+    void onePortServesBothKindsAndGuestsCallInTheNameOfTheCertificate() throws Exception {
+        TestAuthority authority = new TestAuthority(folder, "ca");
+        authority.write("n1", "CN=n1", List.of("n1.member.store"));
+        ClientSettings settings = new ClientSettings(
+                ANY, ANY, 10, 10, Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofSeconds(5));
+        Names names = new Names();
+        try (EventLoops loops = new EventLoops();
+                NodeTls tls = NodeTls.open(
+                        SettingsLoader.load(new SettingsSources(null, Map.of(), authority.settings("n1", "accept")))
+                                .settings()
+                                .tls(),
+                        "n1");
+                HttpServer server = new HttpPort(
+                                new GrpcPort(settings, loops.group(), 1 << 20, Gate.open())
+                                        .check(names)
+                                        .add(ForeignServices.open(new HealthStatusManager()
+                                                .getHealthService()
+                                                .bindService())),
+                                () -> true,
+                                tls)
+                        .add((routes, store) -> routes.add("/ping", (context, request) -> {
+                            var unused = HealthGrpc.newFutureStub(store.by(context))
+                                    .check(HealthCheckRequest.getDefaultInstance());
+                            return HttpResponse.of("pong");
+                        }))
+                        .start(ANY)) {
+            X509Bundle alice = authority.issue("CN=alice", builder -> builder);
+
+            assertThat(get("http", server, authority, null)).isEqualTo("pong");
+            assertThat(get("https", server, authority, null)).isEqualTo("pong");
+            assertThat(get("https", server, authority, alice)).isEqualTo("pong");
+            assertThat(names.seen).containsExactly(null, null, "alice");
+        }
+    }
+
+    private static String get(String scheme, HttpServer server, TestAuthority authority, @Nullable X509Bundle who)
+            throws Exception {
+        SSLContext tls = SSLContext.getInstance("TLS");
+        KeyManager[] keys = who == null ? null : who.toKeyManagerFactory().getKeyManagers();
+        tls.init(keys, new TrustManager[] {authority.ca().toTrustManager()}, null);
+        return HttpClient.newBuilder()
+                .sslContext(tls)
+                .build()
+                .send(
+                        HttpRequest.newBuilder(URI.create(scheme + "://127.0.0.1:" + server.port() + "/ping"))
+                                .build(),
+                        BodyHandlers.ofString())
+                .body();
+    }
+}

@@ -1,0 +1,57 @@
+package dev.store.server.core.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.linecorp.armeria.common.HttpResponse;
+import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.grpc.GrpcPort;
+import dev.store.server.settings.ClientSettings;
+import dev.store.server.settings.Endpoint;
+import dev.store.server.testing.EventLoops;
+import dev.store.server.testing.OneNode;
+import dev.store.server.testing.TestCluster;
+import dev.store.server.testing.TestRights;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+
+/** An HTTP route that checks no permission is denied, unless it is declared public. */
+class PermissionChecksTest extends OneNode {
+    private static final Endpoint ANY = new Endpoint("127.0.0.1", 0);
+
+    @Test
+    void aRouteThatChecksNothingIsDenied() throws Exception {
+        TestRights.enforce(node());
+        Gate gate = Gate.of(node().server().replica());
+        List<String> denials = new CopyOnWriteArrayList<>();
+        gate.add((caller, method, reason, enforced) -> denials.add(caller.principal() + " " + method));
+        Duration keepalive = Duration.ofSeconds(30);
+        ClientSettings settings = new ClientSettings(ANY, ANY, 10, 10, keepalive, keepalive, keepalive);
+
+        try (EventLoops loops = new EventLoops();
+                HttpServer server = new HttpPort(new GrpcPort(settings, loops.group(), 1 << 20, gate), () -> true)
+                        .add((routes, store) -> routes.add("/forgotten", (context, request) -> HttpResponse.of("data"))
+                                .addPublic("/public", (context, request) -> HttpResponse.of("data")))
+                        .start(ANY)) {
+            assertThat(get(server, "/forgotten")).startsWith("403 ").contains("names nothing");
+            assertThat(get(server, "/public")).isEqualTo("200 data");
+            TestCluster.await("the report of the denial", () -> !denials.isEmpty());
+            assertThat(denials).containsExactly("token:root GET /forgotten");
+        }
+    }
+
+    private static String get(HttpServer server, String path) throws Exception {
+        var response = HttpClient.newHttpClient()
+                .send(
+                        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + path))
+                                .header("Authorization", "Bearer " + TestRights.secret("root"))
+                                .build(),
+                        BodyHandlers.ofString());
+        return response.statusCode() + " " + response.body();
+    }
+}

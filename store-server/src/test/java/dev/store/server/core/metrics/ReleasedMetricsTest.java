@@ -1,0 +1,51 @@
+package dev.store.server.core.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.Put;
+import dev.store.api.v1.PutRequest;
+import dev.store.server.testing.OneNode;
+import dev.store.server.testing.Released;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** Alerts and dashboards that were written for a released commit keep finding their metrics and labels. */
+class ReleasedMetricsTest extends OneNode {
+    private static final Pattern LABEL = Pattern.compile("[{,](\\w+)=\"");
+
+    @Test
+    void everyReleasedMetricKeepsItsNameTypeAndLabels() throws Exception {
+        // The metrics of calls appear with the first call.
+        node().kv()
+                .put(PutRequest.newBuilder()
+                        .setPut(Put.newBuilder().setKey(ByteString.copyFromUtf8(name())))
+                        .build());
+        URI address = URI.create("http://" + node().clientEndpoint() + "/metrics");
+        String page = HttpClient.newHttpClient()
+                .send(HttpRequest.newBuilder(address).build(), BodyHandlers.ofString())
+                .body();
+
+        assertThat(Released.missing("metrics.txt", describe(page))).isEmpty();
+    }
+
+    private static Set<String> describe(String page) {
+        Set<String> lines = new TreeSet<>();
+        page.lines().forEach(line -> {
+            if (line.startsWith("# TYPE ")) {
+                lines.add(line.substring("# TYPE ".length()));
+            } else if (!line.startsWith("#")) {
+                LABEL.matcher(line)
+                        .results()
+                        .forEach(label -> lines.add(line.substring(0, line.indexOf('{')) + " label " + label.group(1)));
+            }
+        });
+        return lines;
+    }
+}

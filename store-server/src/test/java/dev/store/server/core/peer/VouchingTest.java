@@ -1,0 +1,46 @@
+package dev.store.server.core.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.server.testing.TestCluster;
+import dev.store.server.testing.TestRights;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+class VouchingTest {
+    @TempDir
+    Path folder;
+
+    @Test
+    void aMemberThatMovesIsKnownWhereRightsHoldWithoutTls() throws IOException {
+        try (TestCluster cluster = TestCluster.start(folder, 3, Map.of())) {
+            TestCluster.Node follower = cluster.follower();
+            TestRights.enforce(follower).token("forwarded", "reader");
+
+            TestCluster.Node moved = cluster.move(follower);
+
+            cluster.awaitReady();
+            assertThat(cluster.leader().server().replica().info().members())
+                    .anyMatch(member -> member.clientEndpoint().equals(moved.clientEndpoint()));
+        }
+    }
+
+    @Test
+    void aDamagedProofIsReplacedByOneThatOnlyTheOwnerReads() throws IOException {
+        Path file = Files.write(folder.resolve("proof"), new byte[64]);
+
+        String proof = MemberProof.of(folder);
+        MemberProof.keep(folder, proof);
+
+        assertThat(MemberProof.of(folder)).isEqualTo(proof).matches("[0-9a-f]{64}");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
+    }
+}

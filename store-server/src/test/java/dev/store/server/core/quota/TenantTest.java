@@ -1,0 +1,54 @@
+package dev.store.server.core.quota;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.Quota;
+import dev.store.raft.keyspace.KeyEvent;
+import dev.store.raft.keyspace.KeyRecord;
+import dev.store.raft.keyspace.ScopedKey;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class TenantTest {
+    private long nowNanos;
+    private final Tenant tenant = new Tenant("shop", Quota.getDefaultInstance(), () -> nowNanos);
+
+    @Test
+    void whatChangesWhileAllIsCountedIsCountedOnce() {
+        change(5, null, record(10));
+        change(6, null, record(20));
+        assertThat(tenant.size()).isNull();
+
+        tenant.counted(new Size(1, 11), 5);
+        assertThat(tenant.size()).isEqualTo(new Size(2, 11 + 21));
+
+        // Readers had seen it before this was told.
+        change(5, null, record(10));
+        assertThat(tenant.size()).isEqualTo(new Size(2, 32));
+        change(7, record(20), null);
+        assertThat(tenant.size()).isEqualTo(new Size(1, 11));
+    }
+
+    @Test
+    void changesAreCountedBySeconds() {
+        ChangeRate rate = new ChangeRate(0);
+
+        assertThat(rate.take(2, 0)).isZero();
+        assertThat(rate.take(2, 1)).isZero();
+        assertThat(rate.take(2, 400_000_000)).isEqualTo(600);
+        assertThat(rate.take(2, 1_000_000_000)).isZero();
+        assertThat(rate.lastSecond(1_000_000_000)).isEqualTo(2);
+        assertThat(rate.take(0, 1_000_000_000)).isZero();
+        assertThat(rate.lastSecond(9_000_000_000L)).isZero();
+    }
+
+    private void change(long revision, @Nullable KeyRecord before, @Nullable KeyRecord after) {
+        ByteString key = ScopedKey.of("shop", ByteString.copyFromUtf8("k"));
+        tenant.changed(new KeyEvent(key, revision, after, before, 0, ""));
+    }
+
+    private static KeyRecord record(int bytes) {
+        return new KeyRecord(ByteString.copyFrom(new byte[bytes]), 1, 1, 1, 0, 0, 0, "");
+    }
+}

@@ -1,0 +1,48 @@
+package dev.store.server.core.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class CutOffTest {
+    private final AtomicBoolean leader = new AtomicBoolean(true);
+    private final AtomicLong nanos = new AtomicLong(-5);
+    private final List<StoreException> ended = new ArrayList<>();
+    private final CutOff cutOff = new CutOff(leader::get, nanos::get, ended::add);
+
+    private void seconds(int count) {
+        for (int i = 0; i < count; i++) {
+            nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
+            cutOff.run();
+        }
+    }
+
+    @Test
+    void streamsEndWhenNoLeaderWasHeardOfForTenSecondsAndOnlyThen() {
+        seconds(60);
+        leader.set(false);
+        seconds(9);
+        leader.set(true);
+        seconds(1);
+        leader.set(false);
+        seconds(9);
+        assertThat(ended).isEmpty();
+
+        seconds(1);
+        assertThat(ended).singleElement().satisfies(error -> assertThat(error.code())
+                .isEqualTo(ErrorCode.NOT_READY));
+
+        // Who came meanwhile has as long.
+        seconds(9);
+        assertThat(ended).hasSize(1);
+        seconds(1);
+        assertThat(ended).hasSize(2);
+    }
+}

@@ -1,0 +1,95 @@
+package dev.store.server.core.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.StringValue;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.v1.Put;
+import dev.store.raft.Caller;
+import dev.store.raft.keyspace.KeyRecord;
+import dev.store.raft.keyspace.RecordKey;
+import dev.store.raft.keyspace.RecordKind;
+import dev.store.raft.v1.Command;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class RoomForRecordsTest {
+    private static final ByteString KNOWN = RecordKey.of(RecordKind.INSTANCE, "known");
+    private static final ByteString NEW = RecordKey.of(RecordKind.INSTANCE, "new");
+
+    private final ViewMemory memory = new ViewMemory("things", 1_000);
+    private final RoomForRecords room = new RoomForRecords(List.of(new OneKnown(memory)));
+
+    private static Command command(RecordCommand command) {
+        return command.build();
+    }
+
+    @Test
+    void whatAddsRecordsIsRefusedOnceTheMemoryIsUsedUp() {
+        Command adds = command(RecordCommand.by(Caller.job("test")).put(NEW, StringValue.of("x")));
+        memory.holds(999);
+        assertThat(room.refusal(adds)).isEmpty();
+
+        memory.holds(1_000);
+
+        assertThat(room.refusal(adds)).hasValueSatisfying(refusal -> {
+            assertThat(refusal.code()).isEqualTo(ErrorCode.OVERLOADED);
+            assertThat(refusal)
+                    .hasMessage("memory for things: 1000 bytes (expected: less than 1000; remove some, or raise -Xmx on"
+                            + " all members)");
+        });
+        assertThat(room.refusal(command(RecordCommand.by(Caller.job("test")).putIfMissing(NEW, StringValue.of("x")))))
+                .as("within another transaction")
+                .isPresent();
+    }
+
+    @Test
+    void whatAddsRecordsIsRefusedWhereAllElseLeavesNoRoom() {
+        room.within(() -> true);
+
+        assertThat(room.refusal(command(RecordCommand.by(Caller.job("test")).put(NEW, StringValue.of("x")))))
+                .hasValueSatisfying(refusal -> assertThat(refusal).hasMessageContaining("no room with all else"));
+        assertThat(room.refusal(command(RecordCommand.by(Caller.job("test")).put(KNOWN, StringValue.of("x")))))
+                .isEmpty();
+    }
+
+    @Test
+    void whatReplacesOrRemovesOrIsOfAnotherViewGoesOn() {
+        memory.holds(5_000);
+
+        assertThat(room.refusal(command(RecordCommand.by(Caller.job("test")).put(KNOWN, StringValue.of("y")))))
+                .isEmpty();
+        assertThat(room.refusal(
+                        command(RecordCommand.by(Caller.job("test")).delete(NEW).touch(NEW))))
+                .isEmpty();
+        assertThat(room.refusal(command(RecordCommand.by(Caller.job("test"))
+                        .put(RecordKey.of(RecordKind.HEARTBEAT, "new"), StringValue.of("x")))))
+                .isEmpty();
+    }
+
+    private record OneKnown(ViewMemory memory) implements RecordView {
+        @Override
+        public Set<RecordKind> kinds() {
+            return Set.of(RecordKind.INSTANCE);
+        }
+
+        @Override
+        public boolean needsMemory(String namespace, RecordKind kind, Put put) {
+            return !put.getKey().equals(KNOWN);
+        }
+
+        @Override
+        public void loading() {}
+
+        @Override
+        public void load(String namespace, RecordKind kind, ByteString key, KeyRecord present) {}
+
+        @Override
+        public void loaded(long revision) {}
+
+        @Override
+        public void apply(long revision, List<RecordChange> changes) {}
+    }
+}

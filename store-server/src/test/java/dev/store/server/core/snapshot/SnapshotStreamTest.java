@@ -1,0 +1,133 @@
+package dev.store.server.core.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.v1.SnapshotChunk;
+import dev.store.raft.SnapshotFile;
+import dev.store.raft.keyspace.LogPosition;
+import dev.store.server.core.grpc.Headers;
+import dev.store.server.testing.AnswersTaken;
+import dev.store.server.testing.ScriptedReplica;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SnapshotStreamTest {
+    private static final int CHUNK = 256 * 1024;
+
+    private final ManualTimer timer = new ManualTimer();
+    private final AnswersTaken<SnapshotChunk> call = new AnswersTaken<>();
+    private final SnapshotStream stream = newStream(true);
+
+    @TempDir
+    Path folder;
+
+    @AfterEach
+    void stop() {
+        timer.shutdownNow();
+    }
+
+    private SnapshotStream newStream(boolean heartbeats) {
+        return new SnapshotStream(call, new Headers(new ScriptedReplica()), Runnable::run, heartbeats);
+    }
+
+    private SnapshotFile file(int bytes) throws IOException {
+        Path file = Files.write(folder.resolve("copy"), new byte[bytes]);
+        return new SnapshotFile(file, bytes, new LogPosition(1, 7), 5);
+    }
+
+    @Test
+    void whoWaitsForTheCopyIsToldThatItIsBeingMade() throws IOException {
+        stream.prepare(timer);
+        timer.look();
+        assertThat(call.answers)
+                .containsExactly(SnapshotChunk.getDefaultInstance(), SnapshotChunk.getDefaultInstance());
+
+        stream.begin(file(10), false);
+
+        assertThat(call.answers).hasSize(3);
+        SnapshotChunk last = call.answers.get(2);
+        assertThat(last.getHead().getMaybeBehind()).isTrue();
+        assertThat(last.getData().size()).isEqualTo(10);
+        assertThat(stream.ended()).isCompleted();
+        assertThat(call.completed).isTrue();
+    }
+
+    @Test
+    void whoKnowsNoHeartbeatsGetsTheHeadFirst() throws IOException {
+        SnapshotStream plain = newStream(false);
+        plain.prepare(timer);
+        timer.look();
+        plain.begin(file(10), true);
+
+        assertThat(call.answers).hasSize(1);
+        assertThat(call.answers.get(0).hasHead()).isTrue();
+    }
+
+    @Test
+    void whoDoesNotReadLosesTheCopy() throws IOException {
+        stream.prepare(timer);
+        call.room = 1;
+        stream.begin(file(10 * CHUNK), true);
+        for (int i = 1; i < SnapshotStream.LOOKS; i++) {
+            timer.look();
+        }
+        assertThat(stream.ended()).isNotDone();
+
+        timer.look();
+
+        assertThat(stream.ended()).isCompleted();
+        assertThat(GrpcErrors.fromGrpc(Objects.requireNonNull(call.failure)).code())
+                .isEqualTo(ErrorCode.STREAM_EXPIRED);
+    }
+
+    @Test
+    void whoReadsSlowlyKeepsTheCopy() throws IOException {
+        stream.prepare(timer);
+        call.room = 0;
+        stream.begin(file(40 * CHUNK), true);
+        for (int i = 0; i < 9; i++) {
+            for (int look = 1; look < SnapshotStream.LOOKS; look++) {
+                timer.look();
+            }
+            call.room = (int) (SnapshotStream.LEAST_BYTES / CHUNK);
+            stream.wake();
+            timer.look();
+        }
+        assertThat(stream.ended()).isNotDone();
+
+        call.room = Integer.MAX_VALUE;
+        stream.wake();
+
+        assertThat(call.completed).isTrue();
+    }
+
+    /** Looks when the test says so. */
+    private static final class ManualTimer extends ScheduledThreadPoolExecutor {
+        private @Nullable Runnable task;
+
+        ManualTimer() {
+            super(1);
+        }
+
+        @Override
+        public ScheduledFuture<?> scheduleWithFixedDelay(Runnable command, long first, long delay, TimeUnit unit) {
+            task = command;
+            return super.schedule(() -> {}, 1, TimeUnit.DAYS);
+        }
+
+        void look() {
+            Objects.requireNonNull(task, "task").run();
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package dev.store.server.core.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.SnapshotChunk;
+import dev.store.api.v1.SnapshotRequest;
+import dev.store.raft.SnapshotFile;
+import dev.store.raft.keyspace.LogPosition;
+import dev.store.server.core.grpc.Headers;
+import dev.store.server.testing.AnswersTaken;
+import dev.store.server.testing.ScriptedReplica;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Whoever goes, or breaks, leaves neither a file nor holds one of the two places. */
+class SnapshotStreamsTest {
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final ScriptedReplica replica = new ScriptedReplica();
+    private final List<Runnable> copies = new ArrayList<>();
+    private SnapshotStreams streams;
+
+    @TempDir
+    Path folder;
+
+    @BeforeEach
+    void prepare() {
+        streams = new SnapshotStreams(replica, new Headers(replica), folder, Runnable::run, timer);
+        replica.setSnapshots(file -> {
+            CompletableFuture<SnapshotFile> written = new CompletableFuture<>();
+            copies.add(() -> written.complete(write(file)));
+            return written;
+        });
+    }
+
+    @AfterEach
+    void stop() {
+        timer.shutdownNow();
+    }
+
+    private static SnapshotFile write(Path file) {
+        try {
+            Files.write(file, new byte[10]);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return new SnapshotFile(file, 10, new LogPosition(1, 7), 5);
+    }
+
+    private AnswersTaken<SnapshotChunk> start() {
+        AnswersTaken<SnapshotChunk> call = new AnswersTaken<>();
+        streams.start(call, SnapshotRequest.getDefaultInstance());
+        return call;
+    }
+
+    /** Both places can be taken, and the folder is empty. */
+    private void assertNothingStays() {
+        assertThat(folder).isEmptyDirectory();
+        List<AnswersTaken<SnapshotChunk>> both = List.of(start(), start());
+        assertThatThrownBy(this::start).isInstanceOf(StoreException.class).hasMessageContaining("snapshots being sent");
+        both.forEach(AnswersTaken<SnapshotChunk>::cancel);
+    }
+
+    @Test
+    void nothingIsWrittenForWhoGoesWhileAMajorityIsAsked() {
+        CompletableFuture<Long> majority = new CompletableFuture<>();
+        replica.setNextFresh(majority);
+        AnswersTaken<SnapshotChunk> call = start();
+
+        call.cancel();
+
+        assertNothingStays();
+        majority.complete(5L);
+        assertThat(copies).isEmpty();
+    }
+
+    @Test
+    void theCopyOfWhoGoesWhileItIsWrittenGoesToo() {
+        AnswersTaken<SnapshotChunk> call = start();
+        call.cancel();
+
+        copies.get(0).run();
+
+        assertThat(call.answers).isEmpty();
+        assertNothingStays();
+    }
+
+    @Test
+    void theCopyOfWhoGoesWhileItIsSentGoesToo() {
+        AnswersTaken<SnapshotChunk> call = start();
+        call.room = 0;
+        copies.get(0).run();
+        assertThat(folder).isNotEmptyDirectory();
+
+        call.cancel();
+
+        assertNothingStays();
+    }
+
+    @Test
+    void aCallThatCannotBeWrittenToLeavesNothing() {
+        AnswersTaken<SnapshotChunk> call = start();
+        call.broken = true;
+
+        copies.get(0).run();
+
+        assertNothingStays();
+    }
+
+    @Test
+    void aCopyThatCannotBeWrittenLeavesNothing() {
+        replica.setSnapshots(file -> {
+            write(file);
+            return CompletableFuture.failedFuture(new IOException("disk full"));
+        });
+
+        assertThat(start().failure).isNotNull();
+
+        assertThat(folder).isEmptyDirectory();
+    }
+}

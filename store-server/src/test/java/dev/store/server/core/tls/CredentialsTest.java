@@ -1,0 +1,255 @@
+package dev.store.server.core.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.store.server.settings.SettingsLoader;
+import dev.store.server.settings.SettingsSources;
+import dev.store.server.settings.TlsSettings;
+import dev.store.server.testing.TestAuthority;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.assertj.core.api.AbstractThrowableAssert;
+import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Files as people mix them up; each is told of in one line that names the file and says what to do. */
+class CredentialsTest {
+    @TempDir
+    Path folder;
+
+    private TestAuthority authority;
+    private Map<String, String> settings;
+
+    @BeforeEach
+    void issue() {
+        authority = new TestAuthority(folder, "ca");
+        authority.write("n1", "CN=n1", List.of("n1.member.store"));
+        settings = authority.settings("n1", "require");
+    }
+
+    private Credentials read() {
+        return read(settings);
+    }
+
+    static Credentials read(Map<String, String> settings) {
+        return Credentials.of(
+                CredentialFiles.read(
+                        SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
+                                .settings()
+                                .tls(),
+                        Map.of()),
+                "n1.member.store",
+                Instant.now());
+    }
+
+    private AbstractThrowableAssert<?, ?> refusal() {
+        return assertThatThrownBy(this::read).isInstanceOf(TlsException.class).hasMessageNotContaining("\n");
+    }
+
+    private void write(String file, CertificateBuilder more) throws Exception {
+        authority.write(file, more.ecp256().buildIssuedBy(authority.ca()));
+    }
+
+    private static CertificateBuilder n1() {
+        return new CertificateBuilder().subject("CN=n1").addSanDnsName("n1.member.store");
+    }
+
+    @Test
+    void filesThatFitAreTaken() {
+        assertThat(read().chain()).hasSize(1);
+    }
+
+    @Test
+    void keysAreReadInTheFormsThatToolsWrite() throws Exception {
+        for (boolean rsa : List.of(true, false)) {
+            X509Bundle certificate = authority.issue(
+                    "CN=n1", builder -> (rsa ? builder.rsa2048() : builder).addSanDnsName("n1.member.store"));
+            authority.write("n1", certificate);
+            StringWriter old = new StringWriter();
+            try (JcaPEMWriter writer = new JcaPEMWriter(old)) {
+                writer.writeObject(certificate.getKeyPair().getPrivate());
+            }
+            assertThat(old.toString()).contains(rsa ? "BEGIN RSA PRIVATE KEY" : "BEGIN EC PRIVATE KEY");
+            Files.writeString(folder.resolve("n1.key"), "text before\n" + old);
+
+            assertThat(read().key()).isEqualTo(certificate.getKeyPair().getPrivate());
+        }
+    }
+
+    @Test
+    void missingAndEmptyFilesAreNamed() throws IOException {
+        Files.delete(folder.resolve("n1.crt"));
+        refusal().hasMessageStartingWith("tls.certificate: " + folder.resolve("n1.crt") + ": does not exist");
+        Files.writeString(folder.resolve("n1.crt"), "");
+        refusal().hasMessageContaining("holds no certificate");
+    }
+
+    @Test
+    void swappedFilesAreNoticed() {
+        settings.put("tls.certificate", folder.resolve("n1.key").toString());
+        refusal().hasMessageContaining("n1.key: holds no certificate");
+        settings.put("tls.certificate", folder.resolve("n1.crt").toString());
+        settings.put("tls.key", folder.resolve("n1.crt").toString());
+        refusal().hasMessageContaining("n1.crt: holds no private key");
+    }
+
+    @Test
+    void aKeyOfAnotherCertificateIsRefused() {
+        authority.write("n2", "CN=n2", List.of("n2.member.store"));
+        settings.put("tls.key", folder.resolve("n2.key").toString());
+        refusal().hasMessageContaining("n2.key: is not the key of tls.certificate");
+    }
+
+    @Test
+    void aKeyWithAPasswordIsRefusedWithTheCommandThatTakesItAway() throws IOException {
+        Files.writeString(folder.resolve("n1.key"), """
+                -----BEGIN RSA PRIVATE KEY-----
+                Proc-Type: 4,ENCRYPTED
+                DEK-Info: X
+
+                AAAA
+                -----END RSA PRIVATE KEY-----
+                """);
+        refusal().hasMessageContaining("is protected by a password").hasMessageContaining("openssl pkey");
+    }
+
+    @Test
+    void expiredAndFutureCertificatesSaySo() throws Exception {
+        Instant now = Instant.now();
+        write("n1", n1().notBefore(now.minus(Duration.ofDays(9))).notAfter(now.minus(Duration.ofDays(2))));
+        refusal().hasMessageContaining("has expired at ").hasMessageContaining("a renewed one");
+        write("n1", n1().notBefore(now.plus(Duration.ofDays(2))).notAfter(now.plus(Duration.ofDays(9))));
+        refusal().hasMessageContaining("is valid from ").hasMessageContaining("a clock that is right");
+    }
+
+    @Test
+    void aCertificateThatOtherMembersWouldRefuseIsRefusedHere() throws Exception {
+        write("n1", new CertificateBuilder().subject("CN=n1").addSanDnsName("host.example"));
+        refusal().hasMessageContaining("has the DNS names [host.example] (expected: n1.member.store among them");
+        write("n1", n1().addExtendedKeyUsageServerAuth());
+        refusal().hasMessageContaining("is not for both servers and clients");
+        new TestAuthority(folder, "other").write("n1", "CN=n1", List.of("n1.member.store"));
+        refusal()
+                .hasMessageContaining("was issued by CN=other, which is none of tls.authorities")
+                .hasMessageContaining("CN=ca");
+    }
+
+    @Test
+    void anExpiredOrFutureCertificateThatIsPutInPlaceIsReported() throws Exception {
+        Instant now = Instant.now();
+        TlsSettings tls = SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
+                .settings()
+                .tls();
+        try (NodeTls node = Objects.requireNonNull(NodeTls.open(tls, "n1"))) {
+            write("n1", n1().notBefore(now.minus(Duration.ofDays(9))).notAfter(now.minus(Duration.ofDays(2))));
+            node.reload();
+            node.reload();
+            assertThat(node.problems()).singleElement().asString().contains("has expired at");
+
+            write("n1", n1().notBefore(now.plus(Duration.ofDays(2))).notAfter(now.plus(Duration.ofDays(9))));
+            node.reload();
+            node.reload();
+            assertThat(node.problems()).singleElement().asString().contains("is valid from");
+        }
+    }
+
+    @Test
+    void theWarningAboutAnIntermediateNamesTheFileThatContainsIt() throws Exception {
+        X509Bundle intermediate = authority.issue("CN=between", builder -> builder.setIsCertificateAuthority(true)
+                .notAfter(Instant.now().plus(Duration.ofDays(5))));
+        X509Bundle own =
+                n1().ecp256().notAfter(Instant.now().plus(Duration.ofDays(80))).buildIssuedBy(intermediate);
+        authority.write("n1", own);
+
+        assertThat(new Expiry(Clock.systemUTC(), warning -> {}).soon(read()))
+                .singleElement()
+                .asString()
+                .contains("CN=between")
+                .endsWith("in the file of tls.certificate)");
+    }
+
+    @Test
+    void aRevocationListPastItsNextUpdateIsReported() {
+        settings.put("tls.revocations", folder.resolve("ca.crl").toString());
+        authority.revoke("ca.crl");
+        List<String> warnings = new ArrayList<>();
+
+        new Expiry(Clock.systemUTC(), warnings::add).look(read());
+        assertThat(warnings).isEmpty();
+        new Expiry(Clock.offset(Clock.systemUTC(), Duration.ofDays(2)), warnings::add).look(read());
+        assertThat(warnings).singleElement().asString().contains("revocation list of CN=ca is stale");
+    }
+
+    @Test
+    void theCaOfAnIdentityProviderCannotSignAMember() throws Exception {
+        X509Certificate forged = new TestAuthority(folder, "spire")
+                .write("n2", "CN=n2", List.of("n2.member.store"))
+                .getCertificate();
+        X509Certificate[] chain = {forged};
+        TlsSettings tls = SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
+                .settings()
+                .tls();
+        try (NodeTls node =
+                Objects.requireNonNull(NodeTls.open(tls, "n1", Map.of("spire", folder.resolve("spire.crt"))))) {
+            assertThat(node.isMember(TlsConnectionsTest.session(read().chain().get(0))))
+                    .isTrue();
+            assertThat(node.isMember(TlsConnectionsTest.session(forged))).isFalse();
+            assertThatThrownBy(() -> node.members().checkClientTrusted(chain, "EC"))
+                    .isInstanceOf(CertificateException.class);
+            assertThatThrownBy(() -> node.members().checkServerTrusted(chain, "UNKNOWN"))
+                    .isInstanceOf(CertificateException.class);
+        }
+    }
+
+    @Test
+    void authoritiesMustBeSome() {
+        settings.put("tls.authorities", folder.resolve("n1.crt").toString());
+        refusal().hasMessageContaining("holds the certificate of CN=n1, which is no CA");
+    }
+
+    @Test
+    void revocationsAreReadAndMustBeSignedByTheirIssuer() throws IOException {
+        X509Bundle mallory = authority.issue("CN=mallory", builder -> builder);
+        settings.put("tls.revocations", folder.resolve("ca.crl").toString());
+        authority.revoke("ca.crl", mallory);
+        assertThat(read().isRevoked(List.of(mallory.getCertificate()))).isTrue();
+        assertThat(read().isRevoked(read().chain())).isFalse();
+
+        Files.createDirectory(folder.resolve("forged"));
+        new TestAuthority(folder.resolve("forged"), "ca").revoke("ca.crl", mallory);
+        settings.put("tls.revocations", folder.resolve("forged/ca.crl").toString());
+        refusal().hasMessageContaining("was not signed by CN=ca");
+        Files.writeString(folder.resolve("forged/ca.crl"), "nothing");
+        refusal().hasMessageContaining("tls.revocations: ");
+    }
+
+    @Test
+    void onlyTheCasOfThisMomentAreBelievedAndAConnectionOutlivesItsCertificate() throws Exception {
+        Instant now = Instant.now();
+        X509Bundle old = authority.issue("CN=old", builder -> builder.notBefore(now.minus(Duration.ofDays(9)))
+                .notAfter(now.minus(Duration.ofDays(2))));
+        X509Bundle stranger = new TestAuthority(Files.createDirectory(folder.resolve("other")), "ca")
+                .issue("CN=stranger", builder -> builder);
+
+        assertThat(read().disbelief(List.of(old.getCertificate()))).isNull();
+        assertThat(read().disbelief(List.of(old.getCertificate(), authority.ca().getCertificate())))
+                .isNull();
+        assertThat(read().disbelief(List.of(stranger.getCertificate()))).contains("none of tls.authorities");
+    }
+}
