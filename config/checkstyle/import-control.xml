@@ -108,22 +108,22 @@
 
     <!-- Static imports name their own package. -->
     <subpackage name="configuration">
-      <allow pkg="dev.store.server.configuration"/>
+      <allow pkg="dev.store.server.service.configuration"/>
     </subpackage>
     <subpackage name="discovery">
-      <allow pkg="dev.store.server.discovery"/>
+      <allow pkg="dev.store.server.service.discovery"/>
     </subpackage>
     <subpackage name="keys">
-      <allow pkg="dev.store.server.keys"/>
+      <allow pkg="dev.store.server.service.kv"/>
     </subpackage>
     <subpackage name="locks">
-      <allow pkg="dev.store.server.locks"/>
+      <allow pkg="dev.store.server.service.locks"/>
     </subpackage>
     <subpackage name="maintenance">
-      <allow pkg="dev.store.server.maintenance"/>
+      <allow pkg="dev.store.server.service.maintenance"/>
     </subpackage>
     <subpackage name="retention">
-      <allow pkg="dev.store.server.retention"/>
+      <allow pkg="dev.store.server.service.maintenance.compaction"/>
     </subpackage>
 
     <subpackage name="consul">

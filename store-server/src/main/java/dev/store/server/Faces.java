@@ -1,24 +1,24 @@
 package dev.store.server;
 
-import dev.store.server.access.AccessFace;
-import dev.store.server.audit.AuditFace;
-import dev.store.server.configuration.ConfigFace;
+import dev.store.server.service.access.AccessFace;
+import dev.store.server.service.audit.AuditFace;
+import dev.store.server.service.configuration.ConfigFace;
 import dev.store.server.consul.ConsulFace;
-import dev.store.server.discovery.DiscoveryFace;
+import dev.store.server.service.discovery.DiscoveryFace;
 import dev.store.server.dns.DnsFace;
 import dev.store.server.core.grpc.NodeThreads;
 import dev.store.server.etcd.EtcdFace;
 import dev.store.server.eureka.EurekaFace;
 import dev.store.server.core.module.Face;
-import dev.store.server.keys.KeysFace;
-import dev.store.server.locks.LockFace;
-import dev.store.server.maintenance.MaintenanceFace;
+import dev.store.server.service.kv.KeysFace;
+import dev.store.server.service.locks.LockFace;
+import dev.store.server.service.maintenance.MaintenanceFace;
 import dev.store.server.spring.SpringFace;
 import dev.store.server.core.traffic.PolicyPublication;
 import dev.store.server.core.traffic.PolicyRule;
 import dev.store.server.core.traffic.PolicyView;
-import dev.store.server.tenants.TenantFace;
-import dev.store.server.traffic.TrafficFace;
+import dev.store.server.service.quota.TenantFace;
+import dev.store.server.service.traffic.TrafficFace;
 import dev.store.server.xds.XdsFace;
 import java.util.List;
 

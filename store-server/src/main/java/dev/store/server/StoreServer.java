@@ -38,7 +38,7 @@ import dev.store.server.core.quota.Quotas;
 import dev.store.server.core.records.CutOff;
 import dev.store.server.core.records.RecordFeed;
 import dev.store.server.core.records.Records;
-import dev.store.server.retention.AutoCompaction;
+import dev.store.server.service.maintenance.compaction.AutoCompaction;
 import dev.store.server.settings.Endpoint;
 import dev.store.server.settings.ServerSettings;
 import dev.store.server.core.snapshot.SnapshotStreams;

@@ -122,11 +122,11 @@ enum SeededBug {
             WorkloadKind.LOCK,
             FaultGroup.NONE,
             server(
-                    "locks/LockCall",
+                    "service/locks/LockCall",
                     "case GONE -> fail(lost(\"its lease has ended, or it was taken out of the queue\"));",
                     "case GONE -> check();"),
             server(
-                    "locks/LockCall",
+                    "service/locks/LockCall",
                     "if (now.owner == null || now.owner.createRevision() != standing.token) {\n                        fail(lost(\"its lease has ended, or it was taken out of the queue\"));",
                     "if (now.owner == null || now.owner.createRevision() != standing.token) {\n                        grant(now.revision);")),
     /** The token that a write must show is not looked at. */
@@ -141,7 +141,7 @@ enum SeededBug {
     ONE_PERMIT_TOO_MANY(
             WorkloadKind.SEMAPHORE,
             FaultGroup.NONE,
-            server("locks/Queue", "holders < next.queue().permits();", "holders <= next.queue().permits();"),
+            server("service/locks/Queue", "holders < next.queue().permits();", "holders <= next.queue().permits();"),
             raft("keyspace/LockGuards", "rank < permits && cursor.next()", "rank <= permits && cursor.next()")),
     /** The revision goes back by one at each start. */
     REVISION_REUSED_AFTER_RESTART(
@@ -200,7 +200,7 @@ enum SeededBug {
             WorkloadKind.CONFIG,
             FaultGroup.NONE,
             server(
-                    "configuration/Subscriber",
+                    "service/configuration/Subscriber",
                     "if (!lagged) {\n                waiting",
                     "if (!lagged && revision % 50 != 7) {\n                waiting"));
 

@@ -1,5 +1,0 @@
-/** Keys, leases and watches as {@code store.v1} offers them, each a thin layer over the replica. */
-@NullMarked
-package dev.store.server.keys;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** What looks after the cluster: its members, its state, snapshots of it. */
-@NullMarked
-package dev.store.server.maintenance;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,53 @@
+package dev.store.server.service.access;
+
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Face;
+import dev.store.server.core.module.Ports;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The access service, identity providers and access recovery of a node. */
+public final class AccessFace implements Face {
+    private static final Duration LOOK_AT_KEYS = Duration.ofSeconds(10);
+
+    private static final Duration LOOK_AT_MODE = Duration.ofSeconds(1);
+
+    private static final Duration LOOK_FOR_RECOVERY = Duration.ofSeconds(1);
+
+    private volatile @Nullable Exposure exposure;
+    private volatile @Nullable IdentityProviders providers;
+
+    @Override
+    public List<String> problems() {
+        Exposure open = exposure;
+        IdentityProviders external = providers;
+        return open == null || external == null
+                ? List.of()
+                : Stream.concat(open.problems().stream(), external.problems().stream())
+                        .toList();
+    }
+
+    @Override
+    public void open(Core core, Ports ports) {
+        Refusals refusals = new Refusals(System::nanoTime);
+        Exposure open = new Exposure(core.settings(), () -> core.gate().table().mode());
+        exposure = open;
+        core.threads().every(LOOK_AT_MODE, "exposure", () -> {
+            // Before that the mode is not known.
+            if (core.replica().info().ready()) {
+                open.run();
+            }
+        });
+        core.gate().add(refusals);
+        IdentityProviders external =
+                new IdentityProviders(core.settings().access().allProviders(), core.gate()::table);
+        providers = external;
+        core.gate().add(external);
+        external.refreshKeys();
+        core.threads().every(LOOK_AT_KEYS, "keys of identity providers", external::refreshKeys);
+        core.threads().every(LOOK_FOR_RECOVERY, "access recovery", new AccessRecovery(core));
+        ports.grpc().add(new AccessService(core, new Who(core.gate(), core.headers()), refusals));
+    }
+}

@@ -1,0 +1,107 @@
+package dev.store.server.service.access;
+
+import dev.store.api.access.RecoveryFiles;
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.v1.AccessGrpc;
+import dev.store.api.v1.CreateTokenRequest;
+import dev.store.raft.Caller;
+import dev.store.raft.access.BuiltInRoles;
+import dev.store.server.core.access.RecoveryToken;
+import dev.store.server.core.module.Core;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Issues an administrator token when a {@link RecoveryFiles#REQUEST} appears in the data directory. This grants nothing new: a user who
+ * can read and write that directory can already read and replace all data. The token is an ordinary command in the log.
+ */
+final class AccessRecovery implements Runnable {
+    private static final Logger LOG = LoggerFactory.getLogger(AccessRecovery.class);
+    private static final Caller JOB = Caller.job("recovery");
+
+    private final Core core;
+    private final Path directory;
+    private final AtomicBoolean running = new AtomicBoolean();
+
+    /** Whether the failure of the present request has been logged. */
+    private volatile boolean warned;
+
+    AccessRecovery(Core core) {
+        this.core = core;
+        this.directory = core.settings().node().data();
+    }
+
+    /** Looks for a request without blocking. A request that fails is tried again at the next call. */
+    @Override
+    public void run() {
+        if (!running.compareAndSet(false, true)) {
+            return;
+        }
+        var unused = CompletableFuture.supplyAsync(
+                        this::isRequested, core.threads().background())
+                .thenCompose(requested -> requested ? issue() : CompletableFuture.completedFuture(null))
+                .whenComplete((done, failure) -> {
+                    if (failure != null && !warned) {
+                        LOG.warn(
+                                "access recovery failed, and is retried while the request file exists: {}",
+                                GrpcErrors.unwrap(failure).toString());
+                    }
+                    warned = failure != null;
+                    running.set(false);
+                });
+    }
+
+    private boolean isRequested() {
+        return Files.isRegularFile(directory.resolve(RecoveryFiles.REQUEST), LinkOption.NOFOLLOW_LINKS);
+    }
+
+    private CompletableFuture<Void> issue() {
+        RecoveryToken token = new RecoveryToken(core.settings().node().name());
+        return core.accounts()
+                .change(JOB, token)
+                .thenAcceptAsync(
+                        changed -> {
+                            record(token, changed.revision());
+                            deliver(token);
+                        },
+                        core.threads().background());
+    }
+
+    private void record(RecoveryToken token, long revision) {
+        LOG.warn(
+                "access recovery: issued an administrator token to the owner of the data directory: token={} revision={}",
+                token.name(),
+                revision);
+        CreateTokenRequest act = CreateTokenRequest.newBuilder()
+                .setName(token.name())
+                .addRoles(BuiltInRoles.ADMINISTRATOR)
+                .setTtlMs(RecoveryToken.LIFETIME.toMillis())
+                .build();
+        core.gate().recordAct(JOB, AccessGrpc.getCreateTokenMethod().getFullMethodName(), act, revision);
+    }
+
+    /** The request goes first, so that a directory in which the token cannot be written does not cause a write every second. */
+    private void deliver(RecoveryToken token) {
+        try {
+            Files.deleteIfExists(directory.resolve(RecoveryFiles.REQUEST));
+            // A temporary file is readable by its owner only.
+            Path part = Files.createTempFile(directory, RecoveryFiles.TOKEN, ".part");
+            try {
+                Files.writeString(part, token.secret() + "\n");
+                Files.move(part, directory.resolve(RecoveryFiles.TOKEN), StandardCopyOption.ATOMIC_MOVE);
+            } finally {
+                Files.deleteIfExists(part);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,267 @@
+package dev.store.server.service.access;
+
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessGrpc;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.AccessMode;
+import dev.store.api.v1.AccessStatusRequest;
+import dev.store.api.v1.AccessStatusResponse;
+import dev.store.api.v1.ChangePasswordRequest;
+import dev.store.api.v1.ChangePasswordResponse;
+import dev.store.api.v1.ChangeRoleRequest;
+import dev.store.api.v1.ChangeRoleResponse;
+import dev.store.api.v1.ChangeUserRequest;
+import dev.store.api.v1.ChangeUserResponse;
+import dev.store.api.v1.CheckAccessRequest;
+import dev.store.api.v1.CreateTokenRequest;
+import dev.store.api.v1.CreateTokenResponse;
+import dev.store.api.v1.DeleteRoleRequest;
+import dev.store.api.v1.DeleteRoleResponse;
+import dev.store.api.v1.DeleteUserRequest;
+import dev.store.api.v1.DeleteUserResponse;
+import dev.store.api.v1.ListRolesRequest;
+import dev.store.api.v1.ListRolesResponse;
+import dev.store.api.v1.ListTokensRequest;
+import dev.store.api.v1.ListTokensResponse;
+import dev.store.api.v1.ListUsersRequest;
+import dev.store.api.v1.ListUsersResponse;
+import dev.store.api.v1.LoginRequest;
+import dev.store.api.v1.LoginResponse;
+import dev.store.api.v1.LogoutRequest;
+import dev.store.api.v1.LogoutResponse;
+import dev.store.api.v1.RevokeTokenRequest;
+import dev.store.api.v1.RevokeTokenResponse;
+import dev.store.api.v1.SetAccessModeRequest;
+import dev.store.api.v1.SetAccessModeResponse;
+import dev.store.raft.Caller;
+import dev.store.raft.access.AccessTable;
+import dev.store.raft.access.Demand;
+import dev.store.raft.v1.AccessRoleRecord;
+import dev.store.raft.v1.AccessTokenRecord;
+import dev.store.raft.v1.AccessUserRecord;
+import dev.store.server.core.access.AccountRules;
+import dev.store.server.core.access.Accounts;
+import dev.store.server.core.access.ModeChange;
+import dev.store.server.core.access.RoleChange;
+import dev.store.server.core.access.RoleDeletion;
+import dev.store.server.core.access.Secret;
+import dev.store.server.core.access.TokenCreation;
+import dev.store.server.core.access.UserChange;
+import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.grpc.Headers;
+import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.core.module.Core;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The access service. */
+final class AccessService implements BindableService {
+    private static final Demand READ = Demand.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
+
+    private final Accounts accounts;
+    private final Gate gate;
+    private final Headers headers;
+    private final Who who;
+    private final Refusals refusals;
+    private final String tls;
+
+    AccessService(Core core, Who who, Refusals refusals) {
+        this.accounts = core.accounts();
+        this.gate = core.gate();
+        this.headers = core.headers();
+        this.who = who;
+        this.refusals = refusals;
+        this.tls = core.settings().tls().mode().name().toLowerCase(Locale.ROOT);
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return new ServiceMethods(AccessGrpc.getServiceDescriptor(), Caller.STORE)
+                .answer(AccessGrpc.getLoginMethod(), Rule.login(), this::login)
+                .answer(
+                        AccessGrpc.getChangePasswordMethod(),
+                        Rule.<ChangePasswordRequest>login().act(),
+                        this::changePassword)
+                .answer(AccessGrpc.getLogoutMethod(), Rule.logout(), this::logout)
+                .answer(
+                        AccessGrpc.getWhoAmIMethod(),
+                        Rule.open(),
+                        (caller, request) -> CompletableFuture.completedFuture(who.answer(caller, request)))
+                .answer(
+                        AccessGrpc.getCheckAccessMethod(),
+                        aboutOthers(),
+                        (caller, request) -> CompletableFuture.completedFuture(who.answer(caller, request)))
+                .answer(AccessGrpc.getAccessStatusMethod(), Rule.known(), this::status)
+                .answer(AccessGrpc.getSetAccessModeMethod(), write(), this::setMode)
+                .answer(AccessGrpc.getListUsersMethod(), read(), this::listUsers)
+                .answer(AccessGrpc.getChangeUserMethod(), write(), this::changeUser)
+                .answer(AccessGrpc.getDeleteUserMethod(), write(), this::deleteUser)
+                .answer(AccessGrpc.getListRolesMethod(), read(), this::listRoles)
+                .answer(AccessGrpc.getChangeRoleMethod(), write(), this::changeRole)
+                .answer(AccessGrpc.getDeleteRoleMethod(), write(), this::deleteRole)
+                .answer(AccessGrpc.getListTokensMethod(), read(), this::listTokens)
+                .answer(AccessGrpc.getCreateTokenMethod(), write(), this::createToken)
+                .answer(AccessGrpc.getRevokeTokenMethod(), write(), this::revokeToken)
+                .bound();
+    }
+
+    private static <Q> Rule<Q> read() {
+        return Rule.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
+    }
+
+    private static <Q> Rule<Q> write() {
+        return Rule.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_WRITE);
+    }
+
+    private static Rule<CheckAccessRequest> aboutOthers() {
+        return Rule.shows((rights, caller, request) -> {
+            if (!Who.isSelf(caller, request.getPrincipal())) {
+                rights.demand(READ);
+            } else {
+                rights.demandNothing();
+            }
+        });
+    }
+
+    private CompletableFuture<LoginResponse> login(Caller caller, LoginRequest request) {
+        return accounts.logins()
+                .login(caller, request.getUser(), request.getPassword(), Duration.ofMillis(request.getTtlMs()))
+                .thenApply(login -> LoginResponse.newBuilder()
+                        .setHeader(headers.at(login.revision()))
+                        .setToken(login.token())
+                        .setExpiresAtMs(login.expiresAtMs())
+                        .build());
+    }
+
+    private CompletableFuture<ChangePasswordResponse> changePassword(Caller caller, ChangePasswordRequest request) {
+        return accounts.logins()
+                .changePassword(caller, request.getUser(), request.getPassword(), request.getNewPassword())
+                .thenApply(changed -> ChangePasswordResponse.newBuilder()
+                        .setHeader(headers.at(changed.revision()))
+                        .build());
+    }
+
+    private CompletableFuture<LogoutResponse> logout(Caller caller, LogoutRequest request) {
+        return accounts.logins().logout(caller).thenApply(changed -> LogoutResponse.newBuilder()
+                .setHeader(headers.at(changed.revision()))
+                .build());
+    }
+
+    private CompletableFuture<AccessStatusResponse> status(Caller caller, AccessStatusRequest request) {
+        AccessTable table = gate.table();
+        return CompletableFuture.completedFuture(AccessStatusResponse.newBuilder()
+                .setHeader(headers.now())
+                .setMode(table.mode())
+                .setRefused(refusals.count())
+                .setTls(tls)
+                .setUsers(table.users().size())
+                .setTokens(table.tokens().size())
+                .build());
+    }
+
+    private CompletableFuture<SetAccessModeResponse> setMode(Caller caller, SetAccessModeRequest request) {
+        if (request.getMode() == AccessMode.UNRECOGNIZED) {
+            throw AccountRules.invalid("mode", String.valueOf(request.getModeValue()), "OFF, OBSERVE or ENFORCE");
+        }
+        return accounts.change(caller, new ModeChange(request.getMode()))
+                .thenApply(changed -> SetAccessModeResponse.newBuilder()
+                        .setHeader(headers.at(changed.revision()))
+                        .build());
+    }
+
+    private CompletableFuture<ListUsersResponse> listUsers(Caller caller, ListUsersRequest request) {
+        return accounts.read(view -> {
+            ListUsersResponse.Builder answer = ListUsersResponse.newBuilder().setHeader(headers.at(view.revision()));
+            view.users().forEach(user -> answer.addUsers(Shown.user(user)));
+            return answer.build();
+        });
+    }
+
+    private CompletableFuture<ChangeUserResponse> changeUser(Caller caller, ChangeUserRequest request) {
+        if (request.hasPassword() && request.getNoPassword()) {
+            throw AccountRules.invalid("no_password", "true", "false together with a password");
+        }
+        // What else is wrong is told before a password is hashed.
+        UserChange change = change(request, request.getNoPassword() ? "" : null);
+        CompletableFuture<UserChange> whole = request.hasPassword()
+                ? accounts.passwords()
+                        .hash(AccountRules.password(request.getPassword()))
+                        .thenApply(hash -> change(request, hash))
+                : CompletableFuture.completedFuture(change);
+        return whole.thenCompose(user -> accounts.change(caller, user))
+                .thenApply(changed -> ChangeUserResponse.newBuilder()
+                        .setHeader(headers.at(changed.revision()))
+                        .setUser(Shown.user(changed.shown(AccessUserRecord.parser())))
+                        .build());
+    }
+
+    private static UserChange change(ChangeUserRequest request, @Nullable String hash) {
+        return new UserChange(
+                request.getName(), request.getCreate(), hash, request.getAddRolesList(), request.getRemoveRolesList());
+    }
+
+    private CompletableFuture<DeleteUserResponse> deleteUser(Caller caller, DeleteUserRequest request) {
+        return accounts.change(caller, UserChange.deletion(request.getName()))
+                .thenApply(changed -> DeleteUserResponse.newBuilder()
+                        .setHeader(headers.at(changed.revision()))
+                        .build());
+    }
+
+    private CompletableFuture<ListRolesResponse> listRoles(Caller caller, ListRolesRequest request) {
+        return accounts.read(view -> {
+            ListRolesResponse.Builder answer = ListRolesResponse.newBuilder()
+                    .setHeader(headers.at(view.revision()))
+                    .addAllRoles(Shown.builtInRoles());
+            view.roles().forEach(role -> answer.addRoles(Shown.role(role)));
+            return answer.build();
+        });
+    }
+
+    private CompletableFuture<ChangeRoleResponse> changeRole(Caller caller, ChangeRoleRequest request) {
+        RoleChange change = RoleChange.of(
+                request.getName(), request.getCreate(), request.getAddGrantsList(), request.getRemoveGrantsList());
+        return accounts.change(caller, change).thenApply(changed -> ChangeRoleResponse.newBuilder()
+                .setHeader(headers.at(changed.revision()))
+                .setRole(Shown.role(changed.shown(AccessRoleRecord.parser())))
+                .build());
+    }
+
+    private CompletableFuture<DeleteRoleResponse> deleteRole(Caller caller, DeleteRoleRequest request) {
+        return new RoleDeletion(accounts, caller, request.getName())
+                .run()
+                .thenApply(changed -> DeleteRoleResponse.newBuilder()
+                        .setHeader(headers.at(changed.revision()))
+                        .build());
+    }
+
+    private CompletableFuture<ListTokensResponse> listTokens(Caller caller, ListTokensRequest request) {
+        return accounts.read(view -> {
+            ListTokensResponse.Builder answer = ListTokensResponse.newBuilder().setHeader(headers.at(view.revision()));
+            view.tokens().forEach(token -> answer.addTokens(Shown.token(token)));
+            return answer.build();
+        });
+    }
+
+    private CompletableFuture<CreateTokenResponse> createToken(Caller caller, CreateTokenRequest request) {
+        String secret = Secret.ofService();
+        TokenCreation creation = new TokenCreation(
+                request.getName(), request.getRolesList(), TokenCreation.expiry(request.getTtlMs()), secret);
+        return accounts.change(caller, creation).thenApply(changed -> CreateTokenResponse.newBuilder()
+                .setHeader(headers.at(changed.revision()))
+                .setSecret(secret)
+                .setToken(Shown.token(changed.shown(AccessTokenRecord.parser())))
+                .build());
+    }
+
+    private CompletableFuture<RevokeTokenResponse> revokeToken(Caller caller, RevokeTokenRequest request) {
+        return accounts.change(caller, TokenCreation.revocation(request.getName()))
+                .thenApply(changed -> RevokeTokenResponse.newBuilder()
+                        .setHeader(headers.at(changed.revision()))
+                        .build());
+    }
+}

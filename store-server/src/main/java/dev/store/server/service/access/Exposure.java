@@ -1,0 +1,71 @@
+package dev.store.server.service.access;
+
+import dev.store.api.v1.AccessMode;
+import dev.store.server.settings.Endpoint;
+import dev.store.server.settings.ServerSettings;
+import dev.store.server.settings.TlsMode;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Tells loudly of ports that other machines reach, and where anybody may do everything, or read along. */
+final class Exposure implements Runnable {
+    private static final Logger LOG = LoggerFactory.getLogger(Exposure.class);
+
+    private final String ports;
+    private final TlsMode tls;
+    private final Supplier<AccessMode> mode;
+    private List<String> told = List.of();
+
+    Exposure(ServerSettings settings, Supplier<AccessMode> mode) {
+        this.ports = Stream.concat(
+                        Stream.of(settings.client().listen(), settings.raft().listen()),
+                        settings.http().listen().stream())
+                .filter(Exposure::isReached)
+                .map(Endpoint::toString)
+                .collect(Collectors.joining(", "));
+        this.tls = settings.tls().mode();
+        this.mode = mode;
+    }
+
+    private static boolean isReached(Endpoint port) {
+        try {
+            return !InetAddress.getByName(port.host()).isLoopbackAddress();
+        } catch (UnknownHostException e) {
+            // Then it cannot be opened either.
+            return false;
+        }
+    }
+
+    /** What is open; nothing on a node that only its own machine reaches. */
+    List<String> problems() {
+        List<String> problems = new ArrayList<>();
+        if (ports.isEmpty()) {
+            return problems;
+        }
+        if (mode.get() != AccessMode.ACCESS_MODE_ENFORCE) {
+            problems.add(
+                    "OPEN: whoever reaches " + ports
+                            + " may read and change everything (expected: rights that are enforced: store access mode enforce)");
+        }
+        if (tls == TlsMode.OFF) {
+            problems.add("NOT ENCRYPTED: passwords, tokens and data can be read on the way to " + ports
+                    + " (expected: tls.mode accept, then prefer, then require)");
+        }
+        return problems;
+    }
+
+    /** Logs what has changed. */
+    @Override
+    public void run() {
+        List<String> present = problems();
+        present.stream().filter(problem -> !told.contains(problem)).forEach(LOG::warn);
+        told = present;
+    }
+}

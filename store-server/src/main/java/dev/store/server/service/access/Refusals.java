@@ -1,0 +1,70 @@
+package dev.store.server.service.access;
+
+import dev.store.api.error.StoreException;
+import dev.store.raft.Caller;
+import dev.store.server.core.grpc.Gate;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Counts the calls that this member refused, or would have refused. Of the latter it logs a line for each caller and method a minute,
+ * so that an operator sees which rights are missing before they are enforced.
+ */
+final class Refusals implements Gate.Observer {
+    private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
+    private static final long PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final int MOST = 1_000;
+
+    private final LongAdder count = new LongAdder();
+    private final LongSupplier nanos;
+
+    /** When somebody was told of last. Guarded by itself. */
+    private final Map<Told, Long> told = new LinkedHashMap<>() {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<Told, Long> eldest) {
+            return size() > MOST;
+        }
+    };
+
+    private record Told(String principal, String method) {}
+
+    Refusals(LongSupplier nanos) {
+        this.nanos = nanos;
+    }
+
+    @Override
+    public void refused(Caller caller, String method, StoreException reason, boolean enforced) {
+        count.increment();
+        if (!enforced && isNews(new Told(Who.name(caller), method))) {
+            LOG.warn(
+                    "would be refused once rights are enforced: method={} address={} reason={}",
+                    method,
+                    caller.address(),
+                    reason.getMessage());
+        }
+    }
+
+    private boolean isNews(Told what) {
+        long now = nanos.getAsLong();
+        synchronized (told) {
+            Long before = told.get(what);
+            if (before != null && now - before < PAUSE_NANOS) {
+                return false;
+            }
+            told.remove(what);
+            told.put(what, now);
+            return true;
+        }
+    }
+
+    long count() {
+        return count.sum();
+    }
+}

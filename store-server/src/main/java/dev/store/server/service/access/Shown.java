@@ -1,0 +1,53 @@
+package dev.store.server.service.access;
+
+import dev.store.api.v1.AccessRole;
+import dev.store.api.v1.AccessToken;
+import dev.store.api.v1.AccessUser;
+import dev.store.raft.access.BuiltInRoles;
+import dev.store.raft.v1.AccessRoleRecord;
+import dev.store.raft.v1.AccessTokenRecord;
+import dev.store.raft.v1.AccessUserRecord;
+import dev.store.server.core.access.Stored;
+import java.util.List;
+
+/** Users, roles and tokens as callers see them: without hashes. */
+final class Shown {
+    private Shown() {}
+
+    static AccessUser user(Stored<AccessUserRecord> user) {
+        return AccessUser.newBuilder()
+                .setName(user.name())
+                .addAllRoles(user.content().getRolesList())
+                .setHasPassword(!user.content().getPasswordHash().isEmpty())
+                .setCreatedAtMs(user.createdAtMs())
+                .setModifiedAtMs(user.modifiedAtMs())
+                .build();
+    }
+
+    static AccessRole role(Stored<AccessRoleRecord> role) {
+        return AccessRole.newBuilder()
+                .setName(role.name())
+                .addAllGrants(role.content().getGrantsList())
+                .build();
+    }
+
+    static List<AccessRole> builtInRoles() {
+        return BuiltInRoles.all().entrySet().stream()
+                .map(role -> AccessRole.newBuilder()
+                        .setName(role.getKey())
+                        .addAllGrants(role.getValue())
+                        .setBuiltIn(true)
+                        .build())
+                .toList();
+    }
+
+    static AccessToken token(Stored<AccessTokenRecord> token) {
+        return AccessToken.newBuilder()
+                .setName(token.name())
+                .addAllRoles(token.content().getRolesList())
+                .setExpiresAtMs(token.content().getExpiresAtMs())
+                .setCreatedAtMs(token.createdAtMs())
+                .setCreatedBy(token.content().getCreatedBy())
+                .build();
+    }
+}

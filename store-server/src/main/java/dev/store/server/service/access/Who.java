@@ -1,0 +1,122 @@
+package dev.store.server.service.access;
+
+import dev.store.api.error.StoreException;
+import dev.store.api.text.PrintableText;
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.CheckAccessRequest;
+import dev.store.api.v1.CheckAccessResponse;
+import dev.store.api.v1.DecidingGrant;
+import dev.store.api.v1.WhoAmIRequest;
+import dev.store.api.v1.WhoAmIResponse;
+import dev.store.raft.Caller;
+import dev.store.raft.access.AccessTable;
+import dev.store.raft.access.Credential;
+import dev.store.raft.access.Demand;
+import dev.store.raft.access.HeldGrant;
+import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.Rights;
+import dev.store.server.core.access.AccountRules;
+import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.grpc.Headers;
+import java.util.List;
+
+/** Tells callers who they are, and who may do what. */
+final class Who {
+    private final Gate gate;
+    private final Headers headers;
+
+    Who(Gate gate, Headers headers) {
+        this.gate = gate;
+        this.headers = headers;
+    }
+
+    /** The name by which a caller is known, also if it has proved nothing. */
+    static String name(Caller caller) {
+        return caller.principal().isEmpty() ? AccessTable.ANONYMOUS : caller.principal();
+    }
+
+    /** Whether somebody asks about itself. */
+    static boolean isSelf(Caller caller, String principal) {
+        return principal.isEmpty() || principal.equals(name(caller));
+    }
+
+    WhoAmIResponse answer(Caller caller, WhoAmIRequest request) {
+        AccessTable table = gate.table();
+        String principal = name(caller);
+        Credential stored = table.credentials().get(caller.credential());
+        return WhoAmIResponse.newBuilder()
+                .setHeader(headers.now())
+                .setPrincipal(principal)
+                .addAllRoles(table.rolesOf(caller))
+                .addAllGrants(table.rights(caller).grants().stream()
+                        .map(HeldGrant::grant)
+                        .toList())
+                .setExpiresAtMs(stored == null ? caller.proof().expiresAtMs() : stored.expiresAtMs())
+                .setMode(table.mode())
+                .build();
+    }
+
+    CheckAccessResponse answer(Caller caller, CheckAccessRequest request) {
+        AccessTable table = gate.table();
+        boolean self = isSelf(caller, request.getPrincipal());
+        if (!self) {
+            demandKnown(table, request.getPrincipal());
+        }
+        Demand demand = demand(caller, request);
+        Rights rights = self ? table.rights(caller) : table.rights(request.getPrincipal());
+        CheckAccessResponse.Builder answer = CheckAccessResponse.newBuilder().setHeader(headers.now());
+        List<HeldGrant> deciding = rights.deciding(demand);
+        if (deciding.isEmpty()) {
+            return answer.setReason(reason(rights, demand)).build();
+        }
+        deciding.forEach(grant -> answer.addDeciding(
+                DecidingGrant.newBuilder().setRole(grant.role()).setGrant(grant.grant())));
+        return answer.setAllowed(true).build();
+    }
+
+    private static Demand demand(Caller caller, CheckAccessRequest request) {
+        AccessKind kind = request.getKind();
+        AccessAction action = request.getAction();
+        if (kind == AccessKind.ACCESS_KIND_UNSPECIFIED || kind == AccessKind.UNRECOGNIZED) {
+            throw AccountRules.invalid("kind", String.valueOf(request.getKindValue()), "one such as KEYS");
+        }
+        if (action == AccessAction.ACCESS_ACTION_UNSPECIFIED || action == AccessAction.UNRECOGNIZED) {
+            throw AccountRules.invalid("action", String.valueOf(request.getActionValue()), "READ, WRITE or MANAGE");
+        }
+        return kind == AccessKind.ACCESS_KIND_CLUSTER || kind == AccessKind.ACCESS_KIND_ACCESS
+                ? Demand.of(kind, action)
+                : new Demand(
+                        List.of(action),
+                        kind,
+                        caller.namespace(),
+                        request.hasNames() ? NameSpan.of(request.getNames()) : NameSpan.ALL);
+    }
+
+    private static String reason(Rights rights, Demand demand) {
+        try {
+            rights.demand(demand);
+            return "";
+        } catch (StoreException e) {
+            return String.valueOf(e.getMessage());
+        }
+    }
+
+    /** Who proves nothing needs no record. */
+    private static void demandKnown(AccessTable table, String principal) {
+        if (principal.startsWith(AccessTable.PROVIDER_PREFIX)) {
+            throw AccountRules.invalid(
+                    "principal",
+                    PrintableText.of(principal),
+                    "a user or a token; the roles of a provider's identity depend on its credential, so it must ask for itself");
+        }
+        if (principal.startsWith(AccessTable.TOKEN_PREFIX)) {
+            String token = principal.substring(AccessTable.TOKEN_PREFIX.length());
+            if (!table.tokens().containsKey(token)) {
+                throw AccountRules.noToken(token);
+            }
+        } else if (!principal.equals(AccessTable.ANONYMOUS) && !table.users().containsKey(principal)) {
+            throw AccountRules.noUser(principal);
+        }
+    }
+}

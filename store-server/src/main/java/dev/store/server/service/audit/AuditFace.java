@@ -1,0 +1,43 @@
+package dev.store.server.service.audit;
+
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Face;
+import dev.store.server.core.module.Ports;
+import dev.store.server.settings.AuditSettings;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Opens the audit log if {@code audit.file} is set, and connects it to the authorizer. */
+public final class AuditFace implements Face {
+    private volatile @Nullable AuditLog log;
+
+    @Override
+    public void open(Core core, Ports ports) {
+        AuditSettings settings = core.settings().audit();
+        settings.file().ifPresent(file -> {
+            DenialLimiter limiter = new DenialLimiter(settings.maxSizeBytes(), System::nanoTime);
+            ActArchive archive = new ActArchive(file, settings.maxSizeBytes(), settings.files());
+            AuditLog opened = new AuditLog(
+                    new RotatedFile(file, settings.maxSizeBytes(), settings.files(), archive::keepActsOf), limiter);
+            opened.start();
+            log = opened;
+            Auditor auditor = new Auditor(opened, limiter, settings.changes());
+            core.gate().add(auditor);
+            core.gate().record(auditor);
+        });
+    }
+
+    @Override
+    public List<String> problems() {
+        AuditLog open = log;
+        return open == null ? List.of() : open.problem().stream().toList();
+    }
+
+    @Override
+    public void close() {
+        AuditLog open = log;
+        if (open != null) {
+            open.close();
+        }
+    }
+}

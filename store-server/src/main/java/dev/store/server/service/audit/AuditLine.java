@@ -1,0 +1,108 @@
+package dev.store.server.service.audit;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.Message;
+import dev.store.raft.Caller;
+import dev.store.raft.access.AccessTable;
+import java.io.IOException;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/** The audit line of one call. docs/audit.md describes its fields, whose names are released. */
+record AuditLine(
+        Instant time,
+        Event event,
+        Caller caller,
+        String method,
+        String decision,
+        @Nullable Message request,
+        long revision,
+        String reason) {
+    private static final int MAX_CHARACTERS = 1_024;
+
+    /** The kind of a line. */
+    enum Event {
+        /** A call that was denied. */
+        REFUSED("refused"),
+        /** A password was exchanged for a token. */
+        LOGIN("login"),
+        /** A password check failed. */
+        LOGIN_FAILED("login-failed"),
+        /** A caller gave up its token. */
+        LOGOUT("logout"),
+        /** An administrative act. */
+        ACT("act"),
+        /** An ordinary write. */
+        CHANGE("change");
+
+        private final String word;
+
+        Event(String word) {
+            this.word = word;
+        }
+
+        String word() {
+            return word;
+        }
+    }
+
+    static AuditLine done(Event event, Caller caller, String method, Message request, long revision) {
+        return new AuditLine(Instant.now(), event, caller, method, "allowed", request, revision, "");
+    }
+
+    /** @param definite false if the request may have taken effect nevertheless */
+    static AuditLine failed(
+            Event event, Caller caller, String method, Message request, String reason, boolean definite) {
+        String decision = definite ? "failed" : "unknown";
+        return new AuditLine(Instant.now(), event, caller, method, decision, request, 0, reason);
+    }
+
+    static AuditLine refused(Event event, Caller caller, String method, String reason) {
+        return new AuditLine(Instant.now(), event, caller, method, "refused", null, 0, cut(reason));
+    }
+
+    String principal() {
+        return caller.principal().isEmpty() ? AccessTable.ANONYMOUS : cut(caller.principal());
+    }
+
+    /** The line, including its line break. */
+    String text() {
+        return JsonLine.of(time, event.word, json -> {
+            json.writeStringField("principal", principal());
+            json.writeStringField("address", caller.address());
+            json.writeStringField("interface", caller.via());
+            writeMethod(json);
+            json.writeStringField("decision", decision);
+            if (request != null) {
+                json.writeFieldName("what");
+                RequestNames.write(json, request);
+                if (event == Event.ACT && RequestNames.setsPassword(request)) {
+                    json.writeBooleanField("sets_password", true);
+                }
+            }
+            if (revision != 0) {
+                json.writeNumberField("revision", revision);
+            }
+            if (!reason.isEmpty()) {
+                json.writeStringField("reason", cut(reason));
+            }
+        });
+    }
+
+    /** The method is what the client called: its HTTP route, unless the route is only the JSON form of an etcd method. */
+    private void writeMethod(JsonGenerator json) throws IOException {
+        String route = caller.route();
+        boolean translated = !route.isEmpty() && !caller.via().equals(Caller.ETCD);
+        json.writeStringField("method", cut(translated ? route : method));
+        if (!route.isEmpty()) {
+            json.writeStringField("route", cut(route));
+        }
+        if (translated && !method.equals(route)) {
+            json.writeStringField("rpc", cut(method));
+        }
+    }
+
+    private static String cut(String text) {
+        return text.substring(0, Math.min(text.length(), MAX_CHARACTERS));
+    }
+}

@@ -1,0 +1,130 @@
+package dev.store.server.service.audit;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes audit lines on its own thread, so that calls never wait for the disk. Lines that do not fit into the queue or onto the disk
+ * are lost. Their number is reported in the log, in the node's status, and in the file once it can be written again.
+ */
+final class AuditLog implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
+
+    /** Lines beyond this many are dropped, except for administrative acts, which have as many places again. */
+    static final int QUEUE = 10_000;
+
+    private static final int AT_ONCE = 500;
+
+    private final RotatedFile file;
+    private final DenialLimiter limiter;
+    private final BlockingQueue<AuditLine> queue = new ArrayBlockingQueue<>(2 * QUEUE);
+    private final AtomicLong lost = new AtomicLong();
+    private final Thread writer = new Thread(this::run, "store-audit");
+    private volatile boolean closed;
+    private volatile @Nullable String failure;
+
+    /** @param limiter supplies the summaries of suppressed denials */
+    AuditLog(RotatedFile file, DenialLimiter limiter) {
+        this.limiter = limiter;
+        this.file = file;
+        writer.setDaemon(true);
+    }
+
+    void start() {
+        writer.start();
+    }
+
+    void add(AuditLine line) {
+        boolean hasRoom = line.event() == AuditLine.Event.ACT || queue.size() < QUEUE;
+        if (!hasRoom || !queue.offer(line)) {
+            lost.incrementAndGet();
+        }
+    }
+
+    /** What people must know of it. */
+    Optional<String> problem() {
+        long count = lost.get();
+        String why = failure;
+        if (why == null && count == 0) {
+            return Optional.empty();
+        }
+        return Optional.of("audit: " + count + " lines are lost"
+                + (why == null ? ", as more came than could be written" : ", the file cannot be written: " + why));
+    }
+
+    private void run() {
+        List<AuditLine> lines = new ArrayList<>();
+        while (!closed || !queue.isEmpty()) {
+            try {
+                AuditLine first = queue.poll(200, TimeUnit.MILLISECONDS);
+                if (first != null) {
+                    lines.add(first);
+                    queue.drainTo(lines, AT_ONCE - 1);
+                    write(lines);
+                }
+                append(limiter.takeDueSummary());
+            } catch (InterruptedException e) {
+                return;
+            } catch (RuntimeException e) {
+                LOG.error("audit: lines could not be made", e);
+            }
+            lines.clear();
+        }
+        append(limiter.takeSummary());
+    }
+
+    void write(List<AuditLine> lines) {
+        append(lines.stream().map(AuditLine::text).collect(Collectors.joining()));
+    }
+
+    private void append(String lines) {
+        if (lines.isEmpty()) {
+            return;
+        }
+        long before = lost.get();
+        String loss =
+                before == 0 ? "" : JsonLine.of(Instant.now(), "lost", json -> json.writeNumberField("lines", before));
+        try {
+            file.append(loss + lines);
+            lost.addAndGet(-before);
+            if (failure != null || before > 0) {
+                LOG.warn("audit: written again, {} lines are lost", before);
+            }
+            failure = null;
+        } catch (IOException e) {
+            lost.addAndGet(lines.lines().count());
+            if (failure == null) {
+                LOG.error(
+                        "audit: the file cannot be written, the node goes on without: cause={} (expected: room on the disk,"
+                                + " and the right to write audit.file)",
+                        e.toString());
+            }
+            failure = e.toString();
+        }
+    }
+
+    /** Writes what is there, for at most some seconds. */
+    @Override
+    public void close() {
+        closed = true;
+        try {
+            writer.join(3_000);
+            file.close();
+        } catch (IOException e) {
+            LOG.warn("audit: the file could not be closed", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package dev.store.server.service.audit;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Writes the subject of a request: its numbers, flags and names. Strings and bytes need to be on a list, so that a field added
+ * later cannot leak a value, a password or a token.
+ */
+final class RequestNames {
+    private static final int MOST_CHARACTERS = 512;
+    private static final int MOST_ITEMS = 100;
+    private static final int DEEPEST = 8;
+
+    /** The string and bytes fields that are written. */
+    private static final Set<String> NAMES = Set.of(
+            "namespace",
+            "key",
+            "prefix",
+            "start",
+            "end",
+            "range_end",
+            "name",
+            "user",
+            "role",
+            "roles",
+            "add_roles",
+            "remove_roles",
+            "service",
+            "node",
+            "id",
+            "instance_id",
+            "address",
+            "check",
+            "default_version",
+            "group",
+            "entry",
+            "raft_endpoint",
+            "client_endpoint",
+            "peerURLs",
+            "election",
+            "lock");
+
+    /** The numbers that are not written, because they let a client replay an operation or use a lock. */
+    private static final Set<String> HIDDEN_NUMBERS = Set.of("client_id", "sequence", "acknowledged_below", "token");
+
+    private RequestNames() {}
+
+    /** Writes them as an object. */
+    static void write(JsonGenerator json, Message request) throws IOException {
+        write(json, request, DEEPEST);
+    }
+
+    /** Whether a request carries a password. */
+    static boolean setsPassword(Message request) {
+        return request.getAllFields().keySet().stream()
+                .anyMatch(field -> field.getJavaType() == FieldDescriptor.JavaType.STRING
+                        && field.getName().endsWith("password"));
+    }
+
+    private static void write(JsonGenerator json, Message message, int deep) throws IOException {
+        json.writeStartObject();
+        for (Map.Entry<FieldDescriptor, Object> field : message.getAllFields().entrySet()) {
+            FieldDescriptor what = field.getKey();
+            if (!isWritten(what, deep)) {
+                continue;
+            }
+            json.writeFieldName(what.getName());
+            if (what.isRepeated()) {
+                json.writeStartArray();
+                for (Object item :
+                        ((List<?>) field.getValue()).stream().limit(MOST_ITEMS).toList()) {
+                    item(json, item, deep);
+                }
+                json.writeEndArray();
+            } else {
+                item(json, field.getValue(), deep);
+            }
+        }
+        json.writeEndObject();
+    }
+
+    private static boolean isWritten(FieldDescriptor field, int deep) {
+        return switch (field.getJavaType()) {
+            case MESSAGE -> deep > 0 && !field.isMapField();
+            case STRING, BYTE_STRING -> NAMES.contains(field.getName());
+            case INT, LONG, FLOAT, DOUBLE, BOOLEAN, ENUM -> !HIDDEN_NUMBERS.contains(field.getName());
+        };
+    }
+
+    private static void item(JsonGenerator json, Object item, int deep) throws IOException {
+        if (item instanceof Message message) {
+            write(json, message, deep - 1);
+        } else if (item instanceof Number number) {
+            json.writeNumber(number.longValue());
+        } else if (item instanceof Boolean truth) {
+            json.writeBoolean(truth);
+        } else if (item instanceof EnumValueDescriptor word) {
+            json.writeString(word.getName());
+        } else if (item instanceof ByteString bytes) {
+            json.writeString(cut(
+                    bytes.isValidUtf8()
+                            ? bytes.toStringUtf8()
+                            : "0x" + HexFormat.of().formatHex(bytes.toByteArray())));
+        } else {
+            json.writeString(cut(String.valueOf(item)));
+        }
+    }
+
+    private static String cut(String text) {
+        return text.length() <= MOST_CHARACTERS ? text : text.substring(0, MOST_CHARACTERS) + "…";
+    }
+}

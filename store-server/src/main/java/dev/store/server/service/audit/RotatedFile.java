@@ -1,0 +1,119 @@
+package dev.store.server.service.audit;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** An owner-only file that is rotated by size: FILE becomes FILE.1, FILE.1 becomes FILE.2, and the oldest is deleted. */
+final class RotatedFile implements AutoCloseable {
+    private static final Set<PosixFilePermission> OWNER =
+            Set.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
+
+    private final Path file;
+    private final long maxBytes;
+    private final int files;
+    private final BeforeDeletion beforeDeletion;
+    private @Nullable FileChannel channel;
+
+    /** Reads the oldest file before it is deleted. If it fails, the file stays. */
+    @FunctionalInterface
+    interface BeforeDeletion {
+        void read(Path oldest) throws IOException;
+    }
+
+    RotatedFile(Path file, long maxBytes, int files) {
+        this(file, maxBytes, files, oldest -> {});
+    }
+
+    /**
+     * @param files how many files are kept, including the current one
+     */
+    RotatedFile(Path file, long maxBytes, int files, BeforeDeletion beforeDeletion) {
+        this.beforeDeletion = beforeDeletion;
+        this.file = file;
+        this.maxBytes = maxBytes;
+        this.files = files;
+    }
+
+    /** Adds whole lines; after a failure none of them is there, unless the disk failed while they were taken out again. */
+    void append(String lines) throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(lines.getBytes(StandardCharsets.US_ASCII));
+        FileChannel open = open();
+        if (open.size() > 0 && open.size() + bytes.remaining() > maxBytes) {
+            close();
+            rotate();
+            open = open();
+        }
+        long before = open.size();
+        try {
+            while (bytes.hasRemaining()) {
+                open.write(bytes);
+            }
+        } catch (IOException e) {
+            try (FileChannel half = open) {
+                half.truncate(before);
+            } finally {
+                channel = null;
+            }
+            throw e;
+        }
+    }
+
+    private FileChannel open() throws IOException {
+        FileChannel open = channel;
+        // Somebody may have moved it away.
+        if (open != null && Files.exists(file)) {
+            return open;
+        }
+        close();
+        Path folder = file.toAbsolutePath().getParent();
+        if (folder != null) {
+            Files.createDirectories(folder);
+        }
+        if (!Files.exists(file)) {
+            Files.createFile(file, java.nio.file.attribute.PosixFilePermissions.asFileAttribute(OWNER));
+        }
+        Files.setPosixFilePermissions(file, OWNER);
+        open = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.APPEND);
+        channel = open;
+        return open;
+    }
+
+    private void rotate() throws IOException {
+        Path oldest = files == 1 ? file : numbered(files - 1);
+        if (Files.exists(oldest)) {
+            beforeDeletion.read(oldest);
+            Files.delete(oldest);
+        }
+        if (files == 1) {
+            return;
+        }
+        for (int i = files - 1; i > 1; i--) {
+            if (Files.exists(numbered(i - 1))) {
+                Files.move(numbered(i - 1), numbered(i), StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
+        Files.move(file, numbered(1), StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    private Path numbered(int number) {
+        return file.resolveSibling(file.getFileName() + "." + number);
+    }
+
+    @Override
+    public void close() throws IOException {
+        FileChannel open = channel;
+        channel = null;
+        if (open != null) {
+            open.close();
+        }
+    }
+}

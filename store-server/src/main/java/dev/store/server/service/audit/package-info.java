@@ -1,0 +1,5 @@
+/** The audit log: administrative acts, logins and denials, as JSON lines in a local file. */
+@NullMarked
+package dev.store.server.service.audit;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,83 @@
+package dev.store.server.service.configuration;
+
+import dev.store.api.v1.ReadConsistency;
+import dev.store.api.v1.ReadOptions;
+import dev.store.raft.keyspace.KeyRecord;
+import dev.store.raft.v1.ConfigPolicyRecord;
+import dev.store.server.core.grpc.Reads;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
+import java.util.function.LongSupplier;
+
+/**
+ * Finds which versions of entries have become too old to be kept. A version grows old from when another one took its place:
+ * the one that was in force until now is what a bad publication is rolled back to, however long ago it was made.
+ */
+final class Ages {
+    private static final int MAX_LOOKED_AT = 100;
+    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
+            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+            .build();
+
+    private final ConfigView view;
+    private final Reads reads;
+    private final LongSupplier clock;
+
+    Ages(ConfigView view, Reads reads, LongSupplier clock) {
+        this.view = view;
+        this.reads = reads;
+        this.clock = clock;
+    }
+
+    /** The first version that is young enough, of those entries whose versions are kept for a limited time. */
+    CompletableFuture<Map<EntryName, Long>> youngest(List<EntryName> names) {
+        Map<EntryName, Long> oldest = new HashMap<>();
+        for (EntryName name : names) {
+            ConfigPolicyRecord policy = view.policy(name);
+            if (policy != null && policy.getMaxAgeMs() > 0) {
+                oldest.put(name, clock.getAsLong() - policy.getMaxAgeMs());
+            }
+        }
+        if (oldest.isEmpty()) {
+            return CompletableFuture.completedFuture(Map.of());
+        }
+        return reads.large(LOCAL, keyspace -> {
+            Stored stored = new Stored(keyspace);
+            Map<EntryName, Long> young = new HashMap<>();
+            oldest.forEach((name, notBefore) -> stored.find(name).ifPresent(record -> {
+                long kept = Math.max(1, record.getFirstKept());
+                InForce inForce = new InForce(name, notBefore, kept);
+                stored.versions(name, kept, record.getLastVersion(), inForce);
+                young.put(name, inForce.version);
+            }));
+            return young;
+        });
+    }
+
+    /** Goes from version to version to the one that was in force at a time. */
+    private static final class InForce implements BiPredicate<Long, KeyRecord> {
+        private final EntryName name;
+        private final long atMs;
+        private long version;
+        private int looked;
+
+        InForce(EntryName name, long atMs, long first) {
+            this.name = name;
+            this.atMs = atMs;
+            this.version = first;
+        }
+
+        @Override
+        public boolean test(Long number, KeyRecord row) {
+            boolean gray = EntryVersion.read(name, number, row).entry().getGray();
+            // A promotion writes the row again: only then did the version take the place of another one.
+            if (!gray && row.modifiedAtMs() < atMs) {
+                version = number;
+            }
+            return ++looked < MAX_LOOKED_AT && (gray || version == number);
+        }
+    }
+}

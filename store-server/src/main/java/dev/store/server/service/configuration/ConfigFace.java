@@ -1,0 +1,85 @@
+package dev.store.server.service.configuration;
+
+import dev.store.api.error.StoreException;
+import dev.store.server.core.grpc.Headers;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Face;
+import dev.store.server.core.module.Ports;
+import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.records.ContentRule;
+import dev.store.server.core.records.ContentTrees;
+import dev.store.server.core.records.RecordView;
+import dev.store.server.core.records.Records;
+import java.time.Duration;
+import java.util.List;
+
+/** The configuration entries of applications. */
+public final class ConfigFace implements Face {
+    /** How long another member may take to tell its receipts. */
+    private static final Duration SURVEY = Duration.ofSeconds(2);
+
+    private final Subscriptions subscriptions = new Subscriptions();
+    private final ConfigView view = new ConfigView(subscriptions);
+    private final List<ContentRule> rules;
+
+    /** @param rules what the contents of some groups must say */
+    public ConfigFace(List<ContentRule> rules) {
+        this.rules = List.copyOf(rules);
+    }
+
+    /** Reads contents as all of this face does. */
+    public static ContentTrees trees() {
+        return (group, name, type, content) -> Content.writtenTree(new EntryName("", group, name), type, content);
+    }
+
+    @Override
+    public List<RecordView> views() {
+        return List.of(view);
+    }
+
+    @Override
+    public void open(Core core, Ports ports) {
+        Headers headers = core.headers();
+        Records records = core.records();
+        ConfigParts parts = new ConfigParts(
+                view,
+                records,
+                headers,
+                core.reads().pool(),
+                new Mutations(records),
+                new Judge(view, rules, core.gate()),
+                new Ages(view, core.reads(), System::currentTimeMillis),
+                core.gate());
+        ReceiptSurvey survey =
+                new ReceiptSurvey(core.replica(), records, view, subscriptions, core.members()::channel, SURVEY);
+        SubscriberParts subscribers = new SubscriberParts(
+                view, subscriptions, records, headers, new JsonForms(), System::currentTimeMillis, core.quotas());
+        ports.grpc()
+                .add(new ConfigService(
+                        parts, survey, subscribers, core.threads().watches()));
+        ports.grpc().addInternal(survey);
+    }
+
+    @Override
+    public void measure(Figures figures) {
+        long entries = 0;
+        long versions = 0;
+        for (EntryState state : view.entries()) {
+            entries += state.exists() ? 1 : 0;
+            versions += state.record().getNewestVersion();
+        }
+        figures.gauge("store_config_entries", "Configuration entries that exist.", entries)
+                .gauge("store_config_versions", "Versions that were made of configuration entries.", versions);
+        subscriptions.measure(figures);
+    }
+
+    @Override
+    public void cutOff(StoreException cause) {
+        stop();
+    }
+
+    @Override
+    public void stop() {
+        subscriptions.stop();
+    }
+}

@@ -1,0 +1,64 @@
+package dev.store.server.service.configuration;
+
+import dev.store.server.core.records.ViewMemory;
+import java.util.Collection;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the {@link ConfigView} needs beside contents, which it can do without: names, labels, rules, schemas. The figures are
+ * what was measured of views with many of each. Only touched by the thread of the feed.
+ */
+final class ConfigMemory {
+    private static final long ENTRY_BYTES = 1_100;
+    private static final long SCHEMA_BYTES = 400;
+    private static final long POLICY_BYTES = 400;
+
+    private final ViewMemory share = ViewMemory.part("entries of configuration", 6);
+    private long bytes;
+
+    ViewMemory share() {
+        return share;
+    }
+
+    void loaded(Collection<EntryState> entries, Collection<AttachedSchema> schemas, int policies) {
+        bytes = entries.stream().mapToLong(ConfigMemory::of).sum()
+                + schemas.stream().mapToLong(ConfigMemory::of).sum()
+                + policies * POLICY_BYTES;
+        share.holds(bytes);
+    }
+
+    void replaced(@Nullable EntryState before, EntryState after) {
+        add(of(after) - (before == null ? 0 : of(before)));
+    }
+
+    void replaced(@Nullable AttachedSchema before, @Nullable AttachedSchema after) {
+        add((after == null ? 0 : of(after)) - (before == null ? 0 : of(before)));
+    }
+
+    void policies(int more) {
+        add(more * POLICY_BYTES);
+    }
+
+    private void add(long more) {
+        bytes += more;
+        share.holds(bytes);
+    }
+
+    private static long of(EntryState state) {
+        // A rule is there as it was stored, and once more to be asked.
+        long rule = state.grayRecord() == null ? 0 : 4L * state.grayRecord().getSerializedSize();
+        return ENTRY_BYTES + rule + texts(state.newest()) + texts(state.gray());
+    }
+
+    private static long texts(@Nullable EntryVersion version) {
+        return version == null
+                ? 0
+                : 2L
+                        * (version.entry().getSerializedSize()
+                                - version.entry().getContent().size());
+    }
+
+    private static long of(AttachedSchema schema) {
+        return SCHEMA_BYTES + schema.sizeBytes();
+    }
+}

@@ -1,0 +1,304 @@
+package dev.store.server.service.configuration;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.ConfigDiffRequest;
+import dev.store.api.v1.ConfigDiffResponse;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigGetRequest;
+import dev.store.api.v1.ConfigGetResponse;
+import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigHistoryRequest;
+import dev.store.api.v1.ConfigHistoryResponse;
+import dev.store.api.v1.ConfigListRequest;
+import dev.store.api.v1.ConfigListResponse;
+import dev.store.api.v1.ConfigSearchRequest;
+import dev.store.api.v1.ConfigSearchResponse;
+import dev.store.api.v1.ReadOptions;
+import dev.store.raft.Caller;
+import dev.store.raft.keyspace.Requests;
+import dev.store.raft.v1.ConfigRecord;
+import dev.store.server.core.grpc.BulkReads;
+import dev.store.server.core.canary.Instance;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Reads: the newest versions from memory, everything else from the keyspace, at one revision each. */
+final class ConfigReads {
+    private static final int HISTORY_DEFAULT = 100;
+    private static final int DIFF_CONTEXT = 3;
+
+    private final ConfigParts parts;
+    private final JsonForms json;
+    private final BulkReads bulk;
+
+    ConfigReads(ConfigParts parts, JsonForms json) {
+        this.parts = parts;
+        this.json = json;
+        this.bulk = new BulkReads(parts.records().reads());
+    }
+
+    CompletableFuture<ConfigGetResponse> get(Caller caller, ConfigGetRequest request) {
+        EntryName name = ConfigRequests.entry(caller.namespace(), request.getKey());
+        ConfigRequests.notNegative("version", request.getVersion());
+        Requests.read(request.getRead());
+        Instance instance = Instance.NOBODY;
+        if (request.hasSeenBy()) {
+            if (request.getVersion() != 0) {
+                throw ConfigRequests.invalid(
+                        "version", String.valueOf(request.getVersion()), "0 together with seen_by");
+            }
+            ConfigRequests.instance(request.getSeenBy());
+            instance = Instance.of(request.getSeenBy(), caller.address());
+        }
+        Instance reader = instance;
+        if (request.getVersion() != 0 || request.getResolve() || request.getWithJson()) {
+            return stored(caller, request, name, reader);
+        }
+        return parts.records().fresh(request.getRead()).thenCompose(revision -> {
+            EntryState state = parts.view().entry(name);
+            EntryVersion meant = state == null ? null : state.meantFor(reader);
+            if (state == null || meant == null || meant.deleted()) {
+                throw Stored.notFound(name);
+            }
+            if (!request.getMetadataOnly() && !meant.held()) {
+                return stored(caller, request, name, reader);
+            }
+            ConfigEntry entry =
+                    request.getMetadataOnly() ? meant.withoutContent().entry() : meant.entry();
+            return CompletableFuture.completedFuture(ConfigGetResponse.newBuilder()
+                    // The state may be newer than the revision asked for, but then it is that of its own revision.
+                    .setHeader(parts.headers().at(Math.max(revision, state.revision())))
+                    .setEntry(entry)
+                    .setNewestVersion(state.newestNumber())
+                    .setGrayVersion(state.record().getGrayVersion())
+                    .build());
+        });
+    }
+
+    private CompletableFuture<ConfigGetResponse> stored(
+            Caller caller, ConfigGetRequest request, EntryName name, Instance reader) {
+        return bulk.read(request.getRead(), view -> {
+            Stored stored = new Stored(view);
+            ConfigRecord record = stored.entry(name);
+            ConfigEntry entry = request.getVersion() != 0
+                    ? stored.version(name, request.getVersion())
+                    : meant(stored, name, record, reader);
+            if (entry == null) {
+                throw Stored.notFound(name);
+            }
+            if (request.getResolve()) {
+                entry = resolved(stored, name, entry, reader, caller);
+            }
+            if (request.getWithJson()) {
+                entry = json.with(entry);
+            }
+            if (request.getMetadataOnly()) {
+                entry = entry.toBuilder().clearContent().build();
+            }
+            return ConfigGetResponse.newBuilder()
+                    .setHeader(parts.headers().at(stored.revision()))
+                    .setEntry(entry)
+                    .setNewestVersion(record.getDeleted() ? 0 : record.getNewestVersion())
+                    .setGrayVersion(record.getGrayVersion())
+                    .build();
+        });
+    }
+
+    private static @Nullable ConfigEntry meant(Stored stored, EntryName name, ConfigRecord record, Instance reader) {
+        long number = stored.meantFor(name, record, reader);
+        return number == 0 ? null : stored.version(name, number);
+    }
+
+    /** Whoever wrote a placeholder may see more than who reads it. */
+    private ConfigEntry resolved(Stored stored, EntryName name, ConfigEntry entry, Instance reader, Caller caller) {
+        Placeholders placeholders = new Placeholders(name.namespace(), other -> {
+            // Before it is looked for, as nobody else may know either whether it exists.
+            parts.gate().require(caller, ConfigGrpc.getGetMethod().getFullMethodName(), ConfigRules.toRead(other));
+            ConfigRecord record = stored.find(other).orElse(null);
+            return record == null ? null : meant(stored, other, record, reader);
+        });
+        ByteString content = ByteString.copyFromUtf8(
+                placeholders.resolve(name, entry.getType(), entry.getContent().toStringUtf8()));
+        return entry.toBuilder()
+                .setContent(content)
+                .setSizeBytes(content.size())
+                .setChecksum(Release.sha256(content))
+                .build();
+    }
+
+    CompletableFuture<ConfigListResponse> list(Caller caller, ConfigListRequest request) {
+        String namespace = caller.namespace();
+        String group = ConfigRequests.groupFilter(request.getGroup());
+        int limit = ConfigRequests.page(request.getLimit(), Limits.CONFIG_PAGE_ENTRIES);
+        ConfigRequests.labels(request.getLabelsMap());
+        Requests.read(request.getRead());
+        if (!request.getNamePrefix().isEmpty()) {
+            ConfigRequests.name("name_prefix", request.getNamePrefix());
+            if (group.isEmpty()) {
+                throw ConfigRequests.invalid("name_prefix", request.getNamePrefix(), "empty where no group is given");
+            }
+        }
+        EntryName first = new EntryName(namespace, group, request.getNamePrefix());
+        EntryName after = request.hasAfter() ? ConfigRequests.entry(caller.namespace(), request.getAfter()) : null;
+        ConfigRequests.notNegative("revision", request.getRevision());
+        if (request.getRevision() != 0 || request.getWithContent()) {
+            ReadOptions.Builder read = request.getRead().toBuilder();
+            read.setAtLeastRevision(Math.max(read.getAtLeastRevision(), request.getRevision()));
+            return bulk.read(read.build(), view -> {
+                Stored stored = new Stored(view, request.getRevision());
+                StoredPage page = new StoredPage(request, first, after, limit);
+                return page.read(stored)
+                        .setHeader(parts.headers().at(stored.revision()))
+                        .build();
+            });
+        }
+        return parts.records().fresh(request.getRead()).thenApply(fresh -> {
+            ConfigListResponse.Builder response = ConfigListResponse.newBuilder();
+            // One state of all entries: the page is short, and nothing changes meanwhile.
+            parts.view().whileStill(revision -> {
+                response.setHeader(parts.headers().at(Math.max(fresh, revision)));
+                boolean later = after != null && after.compareTo(first) >= 0;
+                EntryName from = later && after != null ? after : first;
+                int bytes = 0;
+                for (EntryState state : parts.view().entriesAfter(from, !later).values()) {
+                    if (!within(state.name(), first)) {
+                        break;
+                    }
+                    if (wanted(state, request)) {
+                        if (response.getEntriesCount() == limit || bytes >= Limits.RESULT_BYTES) {
+                            response.setMore(true);
+                            break;
+                        }
+                        ConfigEntry entry = java.util.Objects.requireNonNull(state.newest()).entry().toBuilder()
+                                .clearContent()
+                                .build();
+                        bytes += entry.getSerializedSize();
+                        response.addEntries(entry);
+                    }
+                }
+            });
+            return response.build();
+        });
+    }
+
+    static boolean within(EntryName name, EntryName first) {
+        return name.namespace().equals(first.namespace())
+                && (first.group().isEmpty() || name.group().equals(first.group()))
+                && name.name().startsWith(first.name());
+    }
+
+    private static boolean wanted(EntryState state, ConfigListRequest request) {
+        EntryVersion newest = state.newest();
+        return newest != null && wanted(newest.entry(), request);
+    }
+
+    static boolean wanted(ConfigEntry newest, ConfigListRequest request) {
+        return (request.getDeleted() || !newest.getDeleted())
+                && request.getLabelsMap().entrySet().stream().allMatch(label -> label.getValue()
+                        .equals(newest.getLabelsMap().get(label.getKey())));
+    }
+
+    CompletableFuture<ConfigSearchResponse> search(Caller caller, ConfigSearchRequest request) {
+        String namespace = caller.namespace();
+        Search search = new Search(request, System::nanoTime);
+        return bulk.read(request.getRead(), view -> {
+            Stored stored = new Stored(view);
+            return search.run(stored, namespace).toBuilder()
+                    .setHeader(parts.headers().at(stored.revision()))
+                    .build();
+        });
+    }
+
+    CompletableFuture<ConfigHistoryResponse> history(Caller caller, ConfigHistoryRequest request) {
+        EntryName name = ConfigRequests.entry(caller.namespace(), request.getKey());
+        ConfigRequests.notNegative("before_version", request.getBeforeVersion());
+        int limit = ConfigRequests.page(request.getLimit(), HISTORY_DEFAULT);
+        return bulk.read(request.getRead(), view -> {
+            Stored stored = new Stored(view);
+            ConfigRecord record = stored.entry(name);
+            VersionNumbers numbers = VersionNumbers.of(record);
+            long last = request.getBeforeVersion() == 0
+                    ? record.getLastVersion()
+                    : Math.min(record.getLastVersion(), numbers.atOrBefore(request.getBeforeVersion() - 1));
+            // It is known which numbers there are, so the page is known beforehand.
+            long first = Math.max(Math.max(1, record.getFirstKept()), numbers.before(last, limit - 1));
+            ArrayDeque<ConfigEntry> newestFirst = new ArrayDeque<>();
+            if (first <= last) {
+                stored.versions(name, first, last, (number, row) -> {
+                    newestFirst.push(EntryVersion.read(name, number, row)
+                            .withoutContent()
+                            .entry());
+                    return true;
+                });
+            }
+            return ConfigHistoryResponse.newBuilder()
+                    .setHeader(parts.headers().at(stored.revision()))
+                    .addAllVersions(newestFirst)
+                    .setMore(first > Math.max(1, record.getFirstKept()))
+                    .setNewestVersion(record.getDeleted() ? 0 : record.getNewestVersion())
+                    .build();
+        });
+    }
+
+    CompletableFuture<ConfigDiffResponse> diff(Caller caller, ConfigDiffRequest request) {
+        EntryName name = ConfigRequests.entry(caller.namespace(), request.getKey());
+        ConfigRequests.notNegative("from_version", request.getFromVersion());
+        ConfigRequests.notNegative("to_version", request.getToVersion());
+        if (request.hasContext()) {
+            ConfigRequests.between("context", request.getContext(), 0, 1_000);
+        }
+        if (request.hasContent() && request.getToVersion() != 0) {
+            throw ConfigRequests.invalid("to_version", String.valueOf(request.getToVersion()), "0 beside a content");
+        }
+        return bulk.read(request.getRead(), view -> diff(request, name, new Stored(view)));
+    }
+
+    private ConfigDiffResponse diff(ConfigDiffRequest request, EntryName name, Stored stored) {
+        ConfigRecord record =
+                request.hasContent() ? stored.find(name).orElse(ConfigRecord.getDefaultInstance()) : stored.entry(name);
+        long newest = record.getNewestVersion();
+        long to = request.hasContent() ? 0 : request.getToVersion() == 0 ? newest : request.getToVersion();
+        if (to == 0 && !request.hasContent()) {
+            // Only released to a few so far.
+            throw Stored.notFound(name);
+        }
+        long from = request.getFromVersion() != 0
+                ? request.getFromVersion()
+                : request.hasContent() ? newest : stored.inForceBefore(name, record, to);
+        String after = request.hasContent()
+                ? text(request.getContent())
+                : stored.version(name, to).getContent().toStringUtf8();
+        String before = from <= 0 ? "" : stored.version(name, from).getContent().toStringUtf8();
+        LineDiff diff = LineDiff.of(
+                from <= 0 ? "/dev/null" : name + " version " + from,
+                before,
+                request.hasContent() ? name + " given" : name + " version " + to,
+                after,
+                request.hasContext() ? request.getContext() : DIFF_CONTEXT);
+        return ConfigDiffResponse.newBuilder()
+                .setHeader(parts.headers().at(stored.revision()))
+                .setUnified(diff.unified())
+                .setAddedLines(diff.added())
+                .setRemovedLines(diff.removed())
+                .setFromVersion(Math.max(0, from))
+                .setToVersion(to)
+                .build();
+    }
+
+    static String text(ByteString content) {
+        if (content.size() > Limits.CONFIG_CONTENT_BYTES) {
+            throw ConfigRequests.tooLarge("content", content.size() + " bytes", Limits.CONFIG_CONTENT_BYTES);
+        }
+        try {
+            return Content.utf8(content);
+        } catch (Content.Malformed e) {
+            throw new StoreException(
+                    ErrorCode.CONTENT_MALFORMED, "content: " + e.getMessage() + " (expected: UTF-8)", Map.of(), null);
+        }
+    }
+}

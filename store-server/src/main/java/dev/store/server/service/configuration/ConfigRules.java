@@ -1,0 +1,112 @@
+package dev.store.server.service.configuration;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.ConfigDeleteRequest;
+import dev.store.api.v1.ConfigDraft;
+import dev.store.api.v1.ConfigKey;
+import dev.store.api.v1.ConfigListRequest;
+import dev.store.api.v1.ConfigPublishRequest;
+import dev.store.api.v1.ConfigStartGrayRequest;
+import dev.store.api.v1.ConfigSubscribeRequest;
+import dev.store.api.v1.ConfigSubscription;
+import dev.store.raft.access.Demand;
+import dev.store.raft.access.NameSpan;
+import dev.store.server.core.grpc.Rule;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Which rights calls need that are about configuration. Entries are named GROUP/NAME there, and a group GROUP/. */
+final class ConfigRules {
+    private static final AccessKind KIND = AccessKind.ACCESS_KIND_CONFIGURATION;
+
+    /** Whoever only tries is shown how the present contents differ. */
+    static final Rule<ConfigPublishRequest> PUBLISH = new Rule<>(
+            (rights, caller, request) -> {
+                for (ConfigDraft draft : request.getDraftsList()) {
+                    NameSpan entry = entry(draft.getKey());
+                    rights.demand(Demand.write(KIND, caller.namespace(), entry));
+                    if (request.getDryRun()) {
+                        rights.demand(Demand.read(KIND, caller.namespace(), entry));
+                    }
+                }
+                // The service rejects an empty list as invalid.
+                rights.demandAny();
+            },
+            ConfigPublishRequest::getDryRun,
+            false);
+
+    static final Rule<ConfigDeleteRequest> DELETE = Rule.writeEach(KIND, request -> request.getDeletionsList().stream()
+            .map(deletion -> entry(deletion.getKey()))
+            .toList());
+
+    static final Rule<ConfigSubscribeRequest> SUBSCRIBE = Rule.shows((rights, caller, request) -> {
+        if (!request.hasStart()) {
+            // An acknowledgement is accepted only for an entry that the subscription covers.
+            rights.demandAny();
+            return;
+        }
+        ConfigSubscription start = request.getStart();
+        String namespace = caller.in(start.getNamespace()).namespace();
+        for (NameSpan names : names(start)) {
+            rights.demand(Demand.read(KIND, namespace, names));
+        }
+    });
+
+    static final Rule<ConfigListRequest> LIST =
+            Rule.read(KIND, request -> group(request.getGroup(), request.getNamePrefix()));
+
+    static final Rule<ConfigStartGrayRequest> START_GRAY = Rule.write(
+            KIND, request -> entry(request.hasDraft() ? request.getDraft().getKey() : request.getKey()));
+
+    private ConfigRules() {}
+
+    /** To see one entry. */
+    static <Q> Rule<Q> read(Function<Q, ConfigKey> key) {
+        return Rule.read(KIND, request -> entry(key.apply(request)));
+    }
+
+    /** To see one entry that a request does not name itself. */
+    static Demand toRead(EntryName name) {
+        return Demand.read(KIND, name.namespace(), NameSpan.of(name.group() + "/" + name.name()));
+    }
+
+    /** To see those of a group, or of all groups if it is empty. */
+    static <Q> Rule<Q> readGroup(Function<Q, String> group) {
+        return Rule.read(KIND, request -> group(group.apply(request), ""));
+    }
+
+    /** To change one entry. */
+    static <Q> Rule<Q> write(Function<Q, ConfigKey> key) {
+        return Rule.write(KIND, request -> entry(key.apply(request)));
+    }
+
+    /** To say how an entry, or all of a group, are kept. */
+    static <Q> Rule<Q> manage(Function<Q, String> group, Function<Q, String> name) {
+        return Rule.manage(KIND, request -> {
+            String named = name.apply(request);
+            return named.isEmpty() ? group(group.apply(request), "") : NameSpan.of(group.apply(request) + "/" + named);
+        });
+    }
+
+    /** Entries of a group whose names begin with something. */
+    static NameSpan group(String group, String namePrefix) {
+        return group.isEmpty() ? NameSpan.ALL : NameSpan.prefix(ByteString.copyFromUtf8(group + "/" + namePrefix));
+    }
+
+    static NameSpan entry(ConfigKey key) {
+        return NameSpan.of(key.getGroup() + "/" + key.getName());
+    }
+
+    /** The names that a subscription covers: the whole namespace if it lists no entry and no group. */
+    private static List<NameSpan> names(ConfigSubscription start) {
+        if (start.getEntriesCount() == 0 && start.getGroupsCount() == 0) {
+            return List.of(NameSpan.ALL);
+        }
+        return Stream.concat(
+                        start.getEntriesList().stream().map(ConfigRules::entry),
+                        start.getGroupsList().stream().map(group -> group(group, "")))
+                .toList();
+    }
+}

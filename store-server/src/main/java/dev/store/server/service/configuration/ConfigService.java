@@ -1,0 +1,218 @@
+package dev.store.server.service.configuration;
+
+import dev.store.api.v1.ConfigCause;
+import dev.store.api.v1.ConfigDeleteRequest;
+import dev.store.api.v1.ConfigDeleteResponse;
+import dev.store.api.v1.ConfigEndGrayRequest;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigGray;
+import dev.store.api.v1.ConfigGrayResponse;
+import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigListGraysRequest;
+import dev.store.api.v1.ConfigListGraysResponse;
+import dev.store.api.v1.ConfigPublishRequest;
+import dev.store.api.v1.ConfigPublishResponse;
+import dev.store.api.v1.ConfigRollbackRequest;
+import dev.store.api.v1.ConfigStartGrayRequest;
+import dev.store.api.v1.ConfigSubscribeRequest;
+import dev.store.api.v1.ConfigSubscribeResponse;
+import dev.store.raft.Caller;
+import dev.store.raft.keyspace.Requests;
+import dev.store.server.core.grpc.ServiceMethods;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** The configuration service: checks requests, and hands them to whoever does the work. */
+final class ConfigService implements BindableService {
+    private final ConfigParts parts;
+    private final ConfigReads reads;
+    private final SchemaChanges schemas;
+    private final GrayChanges grays;
+    private final Retentions retentions;
+    private final ReceiptSurvey receipts;
+    private final SubscriberParts subscribers;
+    private final Executor executor;
+
+    /**
+     * Makes the service.
+     *
+     * @param executor runs the pumps of subscribers
+     */
+    ConfigService(ConfigParts parts, ReceiptSurvey receipts, SubscriberParts subscribers, Executor executor) {
+        this.parts = parts;
+        this.reads = new ConfigReads(parts, subscribers.json());
+        this.schemas = new SchemaChanges(parts);
+        this.grays = new GrayChanges(parts);
+        this.retentions = new Retentions(parts);
+        this.receipts = receipts;
+        this.subscribers = subscribers;
+        this.executor = executor;
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return new ServiceMethods(ConfigGrpc.getServiceDescriptor(), Caller.STORE)
+                .answer(ConfigGrpc.getPublishMethod(), ConfigRules.PUBLISH, this::publish)
+                .answer(ConfigGrpc.getRollbackMethod(), ConfigRules.write(request -> request.getKey()), this::rollback)
+                .answer(ConfigGrpc.getDeleteMethod(), ConfigRules.DELETE, this::delete)
+                .answer(ConfigGrpc.getGetMethod(), ConfigRules.read(request -> request.getKey()), reads::get)
+                .answer(ConfigGrpc.getListMethod(), ConfigRules.LIST, reads::list)
+                .answer(
+                        ConfigGrpc.getSearchMethod(),
+                        ConfigRules.readGroup(request -> request.getGroup()),
+                        reads::search)
+                .answer(ConfigGrpc.getHistoryMethod(), ConfigRules.read(request -> request.getKey()), reads::history)
+                .answer(ConfigGrpc.getDiffMethod(), ConfigRules.read(request -> request.getKey()), reads::diff)
+                .answer(
+                        ConfigGrpc.getSetRetentionMethod(),
+                        ConfigRules.manage(request -> request.getGroup(), request -> request.getName()),
+                        retentions::set)
+                .answer(
+                        ConfigGrpc.getSetSchemaMethod(),
+                        ConfigRules.manage(request -> request.getGroup(), request -> request.getName()),
+                        schemas::set)
+                .answer(
+                        ConfigGrpc.getDeleteSchemaMethod(),
+                        ConfigRules.manage(request -> request.getGroup(), request -> request.getName()),
+                        schemas::delete)
+                .answer(
+                        ConfigGrpc.getListSchemasMethod(),
+                        ConfigRules.readGroup(request -> request.getGroup()),
+                        schemas::list)
+                .answer(ConfigGrpc.getStartGrayMethod(), ConfigRules.START_GRAY, this::startGray)
+                .answer(
+                        ConfigGrpc.getPromoteGrayMethod(),
+                        ConfigRules.write(request -> request.getKey()),
+                        this::promoteGray)
+                .answer(
+                        ConfigGrpc.getAbortGrayMethod(),
+                        ConfigRules.write(request -> request.getKey()),
+                        this::abortGray)
+                .answer(
+                        ConfigGrpc.getListGraysMethod(),
+                        ConfigRules.readGroup(request -> request.getGroup()),
+                        this::listGrays)
+                .answer(
+                        ConfigGrpc.getReceiptsMethod(),
+                        ConfigRules.read(request -> request.getKey()),
+                        (caller, request) -> receipts.all(caller, request, parts.headers()))
+                .open(ConfigGrpc.getSubscribeMethod(), ConfigRules.SUBSCRIBE, this::subscribe)
+                .bound();
+    }
+
+    private CompletableFuture<ConfigPublishResponse> publish(Caller caller, ConfigPublishRequest request) {
+        List<Release.Item> items = request.getDraftsList().stream()
+                .map(draft -> new Release.Item(ConfigRequests.entry(caller.namespace(), draft.getKey()), draft))
+                .toList();
+        ConfigRequests.release(items.stream().map(Release.Item::name).toList());
+        request.getDraftsList().forEach(ConfigRequests::draft);
+        ConfigRequests.words(request.getAuthor(), request.getComment());
+        Release.Order order = new Release.Order(
+                items,
+                ConfigCause.CONFIG_CAUSE_PUBLISH,
+                0,
+                request.getAuthor(),
+                request.getComment(),
+                caller,
+                request.getForce());
+        Release release = new Release(parts, order);
+        return request.getDryRun()
+                ? new DryRun(parts, order, release).run()
+                : parts.mutations().run(caller, release);
+    }
+
+    private CompletableFuture<ConfigPublishResponse> rollback(Caller caller, ConfigRollbackRequest request) {
+        EntryName name = ConfigRequests.entry(caller.namespace(), request.getKey());
+        ConfigRequests.words(request.getAuthor(), request.getComment());
+        if (request.getToVersion() <= 0) {
+            throw ConfigRequests.invalid("to_version", String.valueOf(request.getToVersion()), "1 or more");
+        }
+        return parts.mutations().run(caller, new Rollback(caller, parts, name, request));
+    }
+
+    private CompletableFuture<ConfigDeleteResponse> delete(Caller caller, ConfigDeleteRequest request) {
+        List<Deletion.Item> items = request.getDeletionsList().stream()
+                .map(wanted -> new Deletion.Item(ConfigRequests.entry(caller.namespace(), wanted.getKey()), wanted))
+                .toList();
+        ConfigRequests.release(items.stream().map(Deletion.Item::name).toList());
+        ConfigRequests.words(request.getAuthor(), request.getComment());
+        ConfigEntry words = ConfigEntry.newBuilder()
+                .setAuthor(request.getAuthor())
+                .setComment(request.getComment())
+                .build();
+        return parts.mutations().run(caller, new Deletion(caller, parts, items, words));
+    }
+
+    private CompletableFuture<ConfigGrayResponse> startGray(Caller caller, ConfigStartGrayRequest request) {
+        EntryName name = ConfigRequests.entry(
+                caller.namespace(), request.hasDraft() ? request.getDraft().getKey() : request.getKey());
+        ConfigRequests.words(request.getAuthor(), request.getComment());
+        if (request.hasDraft()) {
+            ConfigRequests.draft(request.getDraft());
+        } else if (!request.hasRule()) {
+            throw ConfigRequests.invalid("request", "neither draft nor rule", "at least one of them");
+        }
+        if (request.hasRule()) {
+            ConfigRequests.rule(request.getRule());
+        }
+        return parts.mutations().run(caller, grays.start(caller, name, request));
+    }
+
+    private CompletableFuture<ConfigGrayResponse> promoteGray(Caller caller, ConfigEndGrayRequest request) {
+        return parts.mutations().run(caller, grays.promote(caller, endGray(caller, request), request));
+    }
+
+    private CompletableFuture<ConfigGrayResponse> abortGray(Caller caller, ConfigEndGrayRequest request) {
+        return parts.mutations().run(caller, grays.abort(caller, endGray(caller, request), request));
+    }
+
+    private static EntryName endGray(Caller caller, ConfigEndGrayRequest request) {
+        if (request.hasExpectedVersion()) {
+            ConfigRequests.notNegative("expected_version", request.getExpectedVersion());
+        }
+        ConfigRequests.words(request.getAuthor(), request.getComment());
+        return ConfigRequests.entry(caller.namespace(), request.getKey());
+    }
+
+    private CompletableFuture<ConfigListGraysResponse> listGrays(Caller caller, ConfigListGraysRequest request) {
+        EntryName from = new EntryName(caller.namespace(), ConfigRequests.groupFilter(request.getGroup()), "");
+        Requests.read(request.getRead());
+        return parts.records().fresh(request.getRead()).thenApply(revision -> listGrays(from, revision));
+    }
+
+    private ConfigListGraysResponse listGrays(EntryName from, long revision) {
+        ConfigListGraysResponse.Builder response =
+                ConfigListGraysResponse.newBuilder().setHeader(parts.headers().at(revision));
+        for (EntryState state : parts.view().entriesAfter(from, true).values()) {
+            if (!state.name().namespace().equals(from.namespace())
+                    || !(from.group().isEmpty() || state.name().group().equals(from.group()))) {
+                break;
+            }
+            var gray = state.grayRecord();
+            EntryVersion version = state.gray();
+            if (gray != null && version != null) {
+                response.addGrays(ConfigGray.newBuilder()
+                        .setKey(state.name().toKey())
+                        .setVersion(gray.getVersion())
+                        .setNewestVersion(state.newestNumber())
+                        .setRule(gray.getRule())
+                        .setAuthor(gray.getAuthor())
+                        .setComment(gray.getComment())
+                        .setStartedAtMs(version.entry().getPublishedAtMs()));
+            }
+        }
+        return response.build();
+    }
+
+    private StreamObserver<ConfigSubscribeRequest> subscribe(
+            Caller caller, ServerCallStreamObserver<ConfigSubscribeResponse> call) {
+        ConfigStream stream = new ConfigStream(call, subscribers, caller, executor);
+        stream.start();
+        return stream;
+    }
+}

@@ -1,0 +1,221 @@
+package dev.store.server.service.configuration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.ConfigType;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Content and its type: whether it is well-formed, and as a tree where it has that shape. */
+final class Content {
+    /** Why content is not well-formed, and where: line and column count from 1, 0 means not known. */
+    static final class Malformed extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        final int line;
+        final int column;
+
+        Malformed(String reason, int line, int column) {
+            super(reason, null, false, false);
+            this.line = line;
+            this.column = column;
+        }
+    }
+
+    private static final Set<ByteString> MARKS_OF_UTF16 = Set.of(
+            ByteString.copyFrom(new byte[] {(byte) 0xff, (byte) 0xfe}),
+            ByteString.copyFrom(new byte[] {(byte) 0xfe, (byte) 0xff}));
+
+    private Content() {}
+
+    /** Refuses content that is not what its type says. */
+    static void check(EntryName entry, ConfigType type, ByteString content) {
+        try {
+            bounded(parse(type, content), type);
+        } catch (Malformed e) {
+            throw malformed(entry, type, e);
+        }
+    }
+
+    /**
+     * The content as a tree, or null if it has no such shape: text, xml, several YAML documents.
+     *
+     * @throws StoreException with CONTENT_MALFORMED if it is not well-formed
+     */
+    static @Nullable JsonNode tree(EntryName entry, ConfigType type, ByteString content) {
+        try {
+            return bounded(parse(type, content), type);
+        } catch (Malformed e) {
+            throw malformed(entry, type, e);
+        }
+    }
+
+    /** As {@link #tree}, but YAML's numbers and booleans keep the text that was written. */
+    static @Nullable JsonNode writtenTree(EntryName entry, ConfigType type, ByteString content) {
+        JsonNode tree = tree(entry, type, content);
+        try {
+            return tree == null || type != ConfigType.CONFIG_TYPE_YAML
+                    ? tree
+                    : YamlContent.parseAsWritten(withoutMark(utf8(content)));
+        } catch (Malformed e) {
+            throw malformed(entry, type, e);
+        }
+    }
+
+    /** Refuses a tree that aliases make too large; in the other formats nothing stands for more than is written. */
+    private static @Nullable JsonNode bounded(@Nullable JsonNode tree, ConfigType type) throws Malformed {
+        if (tree != null && type == ConfigType.CONFIG_TYPE_YAML && !JsonContent.fits(tree, Limits.CONFIG_TREE_BYTES)) {
+            throw new Malformed("more than " + Limits.CONFIG_TREE_BYTES + " bytes with what aliases stand for", 0, 0);
+        }
+        return tree;
+    }
+
+    /** As {@link #tree}, but null also for content that is not well-formed. What was stored once may be too large. */
+    static @Nullable JsonNode treeIfAny(ConfigType type, ByteString content) {
+        try {
+            return parse(type, content);
+        } catch (Malformed e) {
+            return null;
+        }
+    }
+
+    /** The documents of YAML; none if it is not well-formed. */
+    static List<JsonNode> documentsIfAny(ByteString yaml) {
+        try {
+            return YamlContent.documents(withoutMark(utf8(yaml)));
+        } catch (Malformed e) {
+            return List.of();
+        }
+    }
+
+    private static @Nullable JsonNode parse(ConfigType type, ByteString content) throws Malformed {
+        String text = withoutMark(utf8(content));
+        try {
+            return switch (type) {
+                case CONFIG_TYPE_JSON -> JsonContent.parse(text);
+                case CONFIG_TYPE_YAML -> YamlContent.parse(text);
+                case CONFIG_TYPE_TOML -> TomlContent.parse(text);
+                case CONFIG_TYPE_PROPERTIES -> {
+                    noNul(text);
+                    yield PropertiesContent.parse(text);
+                }
+                case CONFIG_TYPE_XML -> {
+                    XmlContent.check(text);
+                    yield null;
+                }
+                case CONFIG_TYPE_TEXT -> {
+                    noNul(text);
+                    yield null;
+                }
+                case UNRECOGNIZED -> null;
+            };
+        } catch (Malformed e) {
+            throw withUnseen(e, text);
+        } catch (StackOverflowError e) {
+            // The parsers have limits of their own on depth; this is for a way around them that nobody knows of.
+            throw new Malformed("nested too deep", 0, 0);
+        }
+    }
+
+    /** Text that was copied from a page may hold blanks that are none, which no parser names. */
+    private static Malformed withUnseen(Malformed reason, String text) {
+        // YAML notices it at the next line.
+        boolean unseen = reason.line > 0
+                && text.lines()
+                        .skip(Math.max(0, reason.line - 2L))
+                        .limit(2)
+                        .anyMatch(line -> line.indexOf('\u00A0') >= 0);
+        return unseen
+                ? new Malformed(
+                        reason.getMessage() + "; a no-break space, U+00A0, stands there", reason.line, reason.column)
+                : reason;
+    }
+
+    /** Notepad, Excel and PowerShell begin files with a byte-order mark, which is no part of the text. */
+    private static String withoutMark(String text) {
+        return text.startsWith("\uFEFF") ? text.substring(1) : text;
+    }
+
+    /** English text in UTF-16 is UTF-8 too, with a NUL beside each letter. */
+    private static void noNul(String text) throws Malformed {
+        int at = text.indexOf('\0');
+        if (at >= 0) {
+            throw new Malformed(
+                    "holds a NUL; if it was saved as UTF-16, convert it to UTF-8", line(text, at), column(text, at));
+        }
+    }
+
+    private static int line(String text, int at) {
+        return 1 + (int) text.substring(0, at).chars().filter(c -> c == '\n').count();
+    }
+
+    private static int column(String text, int at) {
+        return at - text.lastIndexOf('\n', Math.max(0, at - 1));
+    }
+
+    /** The text; malformed if the bytes are not UTF-8. */
+    static String utf8(ByteString content) throws Malformed {
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(content.asReadOnlyByteBuffer())
+                    .toString();
+        } catch (CharacterCodingException e) {
+            throw firstBadByte(content);
+        }
+    }
+
+    private static Malformed firstBadByte(ByteString content) {
+        ByteBuffer bytes = content.asReadOnlyByteBuffer();
+        var decoder = StandardCharsets.UTF_8.newDecoder();
+        decoder.decode(bytes, java.nio.CharBuffer.allocate(bytes.remaining() + 1), true);
+        int at = bytes.position();
+        int line = 1;
+        int column = 1;
+        for (int i = 0; i < at; i++) {
+            column++;
+            if (content.byteAt(i) == '\n') {
+                line++;
+                column = 1;
+            }
+        }
+        boolean utf16 = MARKS_OF_UTF16.contains(content.substring(0, Math.min(2, content.size())));
+        String how = utf16 ? "UTF-16, as Windows saves it" : "Latin-1 or another encoding";
+        return new Malformed(
+                "not UTF-8: byte 0x" + Integer.toHexString(content.byteAt(at) & 0xff) + "; if it is " + how
+                        + ", convert it to UTF-8",
+                line,
+                column);
+    }
+
+    /** The name of a type, as people write it. */
+    static String typeName(ConfigType type) {
+        return type.name().substring("CONFIG_TYPE_".length()).toLowerCase(Locale.ROOT);
+    }
+
+    private static StoreException malformed(EntryName entry, ConfigType type, Malformed reason) {
+        Map<String, String> details = new HashMap<>();
+        String place = "";
+        if (reason.line > 0) {
+            details.put("line", String.valueOf(reason.line));
+            details.put("column", String.valueOf(reason.column));
+            place = ", line " + reason.line + ", column " + reason.column;
+        }
+        return new StoreException(
+                ErrorCode.CONTENT_MALFORMED,
+                "content of " + entry + place + ": " + ConfigRequests.shown(String.valueOf(reason.getMessage()))
+                        + " (expected: well-formed " + typeName(type) + ")",
+                details,
+                null);
+    }
+}

@@ -1,0 +1,79 @@
+package dev.store.server.service.configuration;
+
+import dev.store.api.Limits;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigOutcome;
+import dev.store.api.v1.ConfigPublishResponse;
+import dev.store.api.v1.ReadConsistency;
+import dev.store.api.v1.ReadOptions;
+import dev.store.server.core.records.RecordCommand;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** A publication that is only tried: every check is made, and the answer says what would change. */
+final class DryRun {
+    private final ConfigParts parts;
+    private final Release.Order order;
+    private final Release release;
+
+    DryRun(ConfigParts parts, Release.Order order, Release release) {
+        this.parts = parts;
+        this.order = order;
+        this.release = release;
+    }
+
+    CompletableFuture<ConfigPublishResponse> run() {
+        return parts.records().fresh(ReadOptions.getDefaultInstance()).thenCompose(revision -> {
+            ReadOptions local = ReadOptions.newBuilder()
+                    .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+                    .setAtLeastRevision(revision)
+                    .build();
+            return parts.records().reads().large(local, view -> {
+                Stored stored = new Stored(view);
+                ConfigPublishResponse.Builder response = ConfigPublishResponse.newBuilder()
+                        .setHeader(parts.headers().at(stored.revision()));
+                int left = Limits.RESULT_BYTES;
+                Map<EntryName, ConfigEntry> versions = new LinkedHashMap<>();
+                for (Release.Item item : order.drafts()) {
+                    ConfigOutcome outcome = outcome(stored, item, left, versions);
+                    left -= outcome.getDiffBytes().size();
+                    response.addOutcomes(outcome);
+                }
+                release.checkTogether(versions, RecordCommand.by(order.by()), revision);
+                return response.addAllWarnings(release.warnings()).build();
+            });
+        });
+    }
+
+    /** What a draft would do, with the difference where it has no more than so many bytes. Adds its version to the map. */
+    private ConfigOutcome outcome(
+            Stored stored, Release.Item item, int maxBytes, Map<EntryName, ConfigEntry> versions) {
+        EntryState state = parts.view().entry(item.name());
+        ConfigEntry next = release.next(item, state);
+        versions.put(item.name(), next);
+        long before = state == null ? 0 : state.newestNumber();
+        ConfigOutcome.Builder outcome = ConfigOutcome.newBuilder()
+                .setKey(item.name().toKey())
+                .setPreviousVersion(before)
+                .setVersion(before);
+        if (!order.force() && !Release.differs(state, next)) {
+            return outcome.build();
+        }
+        String old = before == 0
+                ? ""
+                : stored.version(item.name(), before).getContent().toStringUtf8();
+        LineDiff diff = LineDiff.of(
+                before == 0 ? "/dev/null" : item.name() + " version " + before,
+                old,
+                item.name() + " version " + next.getVersion(),
+                next.getContent().toStringUtf8(),
+                3);
+        outcome.setVersion(next.getVersion()).setChanged(true).setDiff(diff.unified());
+        if (outcome.getDiffBytes().size() > maxBytes) {
+            outcome.setDiff("@@ " + outcome.getDiffBytes().size()
+                    + " bytes of difference, more than this answer has room" + " for: ask for this entry alone @@\n");
+        }
+        return outcome.build();
+    }
+}

@@ -1,0 +1,101 @@
+package dev.store.server.service.configuration;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.store.api.v1.ConfigCause;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.raft.keyspace.KeyRecord;
+import dev.store.raft.v1.ConfigLabel;
+import dev.store.raft.v1.ConfigVersionRecord;
+import dev.store.server.core.records.Maker;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * One version of an entry in its public form, made once for all who get it.
+ *
+ * @param entry the version; without content if it is not held
+ * @param held whether the content is there, rather than to be read from the keyspace
+ */
+record EntryVersion(ConfigEntry entry, boolean held) {
+    long number() {
+        return entry.getVersion();
+    }
+
+    boolean deleted() {
+        return entry.getDeleted();
+    }
+
+    EntryVersion withoutContent() {
+        return held && entry.getSizeBytes() > 0
+                ? new EntryVersion(entry.toBuilder().clearContent().build(), false)
+                : this;
+    }
+
+    /** The same, as one that is no longer or not yet gray. */
+    EntryVersion gray(boolean gray) {
+        return entry.getGray() == gray
+                ? this
+                : new EntryVersion(entry.toBuilder().setGray(gray).build(), held);
+    }
+
+    static EntryVersion read(EntryName name, long number, KeyRecord row) {
+        ConfigVersionRecord record;
+        try {
+            record = ConfigVersionRecord.parseFrom(row.value());
+        } catch (InvalidProtocolBufferException e) {
+            throw Stored.broken(name, e);
+        }
+        Maker maker = Maker.of(row, record.getPrincipal(), record.getFromAddress(), record.getFromInterface());
+        ConfigEntry.Builder entry = ConfigEntry.newBuilder()
+                .setKey(name.toKey())
+                .setVersion(number)
+                .setType(record.getType())
+                .setContent(record.getContent())
+                .setDescription(record.getDescription())
+                .setChecksum(record.getChecksum())
+                .setSizeBytes(record.getContent().size())
+                .setCause(record.getCause())
+                .setFromVersion(record.getFromVersion())
+                .setPrincipal(maker.principal())
+                .setAuthor(record.getAuthor())
+                .setComment(record.getComment())
+                .setFromAddress(maker.address())
+                .setFromInterface(maker.via())
+                // A promotion writes the row again, but the version was made before.
+                .setPublishedAtMs(row.createdAtMs())
+                .setRevision(row.createRevision())
+                .setGray(record.getGray())
+                .setDeleted(record.getCause() == ConfigCause.CONFIG_CAUSE_DELETE);
+        for (ConfigLabel label : record.getLabelsList()) {
+            entry.putLabels(label.getName(), label.getValue());
+        }
+        return new EntryVersion(entry.build(), true);
+    }
+
+    /** The record of a version that is put again by somebody who has not made it. */
+    static ConfigVersionRecord again(ConfigEntry entry) {
+        return record(entry).toBuilder()
+                .setPrincipal(Maker.noted(entry.getPrincipal()))
+                .build();
+    }
+
+    /** The record of a version in public form; what the keyspace keeps by itself is left out. */
+    static ConfigVersionRecord record(ConfigEntry entry) {
+        ConfigVersionRecord.Builder record = ConfigVersionRecord.newBuilder()
+                .setType(entry.getType())
+                .setContent(entry.getContent())
+                .setDescription(entry.getDescription())
+                .setChecksum(entry.getChecksum())
+                .setCause(entry.getCause())
+                .setFromVersion(entry.getFromVersion())
+                .setAuthor(entry.getAuthor())
+                .setComment(entry.getComment())
+                .setFromAddress(entry.getFromAddress())
+                .setFromInterface(entry.getFromInterface())
+                .setGray(entry.getGray());
+        for (Map.Entry<String, String> label : new TreeMap<>(entry.getLabelsMap()).entrySet()) {
+            record.addLabels(ConfigLabel.newBuilder().setName(label.getKey()).setValue(label.getValue()));
+        }
+        return record.build();
+    }
+}

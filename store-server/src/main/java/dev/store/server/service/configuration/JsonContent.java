@@ -1,0 +1,150 @@
+package dev.store.server.service.configuration;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
+import dev.store.server.core.http.JsonFault;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import org.jspecify.annotations.Nullable;
+
+/** JSON, strictly. */
+final class JsonContent {
+    static final StreamReadConstraints CONSTRAINTS = StreamReadConstraints.builder()
+            .maxNestingDepth(Limits.CONFIG_CONTENT_DEPTH)
+            .maxStringLength(Limits.CONFIG_CONTENT_BYTES)
+            .maxNumberLength(WrittenNumber.MAX_DIGITS)
+            .build();
+
+    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+    private static final JsonMapper MAPPER = JsonMapper.builder(
+                    JsonFactory.builder().streamReadConstraints(CONSTRAINTS).build())
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .disable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION)
+            .build();
+
+    private JsonContent() {}
+
+    static JsonNode parse(String text) throws Content.Malformed {
+        TreeSize size = new TreeSize();
+        try (JsonParser parser = MAPPER.createParser(text)) {
+            if (parser.nextToken() == null) {
+                throw new Content.Malformed("empty", 1, 1);
+            }
+            JsonNode tree = value(parser, size, 0);
+            if (parser.nextToken() != null) {
+                JsonLocation at = parser.currentTokenLocation();
+                throw new Content.Malformed("more than one value", at.getLineNr(), at.getColumnNr());
+            }
+            return tree;
+        } catch (JsonProcessingException e) {
+            throw malformed(e);
+        } catch (IOException e) {
+            throw new IllegalStateException("a string cannot be read", e);
+        }
+    }
+
+    /** Jackson's own trees forget how numbers were written. */
+    private static JsonNode value(JsonParser parser, TreeSize size, int depth) throws IOException, Content.Malformed {
+        size.add();
+        TreeSize.depth(depth);
+        return switch (parser.currentToken()) {
+            case START_OBJECT -> {
+                ObjectNode object = NODES.objectNode();
+                while (parser.nextToken() != JsonToken.END_OBJECT) {
+                    String name = parser.currentName();
+                    parser.nextToken();
+                    object.set(name, value(parser, size, depth + 1));
+                }
+                yield object;
+            }
+            case START_ARRAY -> {
+                ArrayNode array = NODES.arrayNode();
+                while (parser.nextToken() != JsonToken.END_ARRAY) {
+                    array.add(value(parser, size, depth + 1));
+                }
+                yield array;
+            }
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> WrittenNumber.of(parser.getText());
+            case VALUE_TRUE -> NODES.booleanNode(true);
+            case VALUE_FALSE -> NODES.booleanNode(false);
+            case VALUE_NULL -> NODES.nullNode();
+            default -> NODES.textNode(parser.getText());
+        };
+    }
+
+    /** The tree as JSON; null if that would be longer. Little content can make a large tree, by the aliases of YAML. */
+    static @Nullable ByteString write(JsonNode tree, int maxBytes) {
+        ByteString.Output written = ByteString.newOutput();
+        return writes(tree, written, maxBytes) ? written.toByteString() : null;
+    }
+
+    /** Whether the tree as JSON has at most so many bytes. */
+    static boolean fits(JsonNode tree, int maxBytes) {
+        return writes(tree, OutputStream.nullOutputStream(), maxBytes);
+    }
+
+    private static boolean writes(JsonNode tree, OutputStream target, int maxBytes) {
+        try {
+            MAPPER.writeValue(new Bounded(target, maxBytes), tree);
+            return true;
+        } catch (TooLong e) {
+            return false;
+        } catch (IOException e) {
+            throw new IllegalStateException("a tree that was read cannot be written", e);
+        }
+    }
+
+    private static final class TooLong extends IOException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    /** Ends the writing at the first byte too many. */
+    private static final class Bounded extends FilterOutputStream {
+        private int left;
+
+        Bounded(OutputStream target, int maxBytes) {
+            super(target);
+            left = maxBytes;
+        }
+
+        @Override
+        public void write(int b) throws IOException {
+            take(1);
+            out.write(b);
+        }
+
+        @Override
+        public void write(byte[] bytes, int from, int length) throws IOException {
+            take(length);
+            out.write(bytes, from, length);
+        }
+
+        private void take(int bytes) throws IOException {
+            if (bytes > left) {
+                throw new TooLong();
+            }
+            left -= bytes;
+        }
+    }
+
+    static Content.Malformed malformed(JsonProcessingException e) {
+        JsonLocation at = e.getLocation();
+        String reason = JsonFault.reason(e);
+        return at == null
+                ? new Content.Malformed(reason, 0, 0)
+                : new Content.Malformed(reason, Math.max(0, at.getLineNr()), Math.max(0, at.getColumnNr()));
+    }
+}

@@ -1,0 +1,100 @@
+package dev.store.server.service.configuration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigType;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Contents as JSON. The newest are kept up to a number of bytes, so that a thousand followers of an entry, told of a new
+ * version at the same moment, do not parse it a thousand times. Thread-safe.
+ */
+final class JsonForms {
+    private static final long HELD_BYTES = 16L << 20;
+
+    /** The checksum stands for the content, whichever entry and version it belongs to. */
+    private record Form(ConfigType type, ByteString checksum, boolean documents) {}
+
+    private final long maxHeldBytes;
+    private final Map<Form, ByteString> held = new LinkedHashMap<>(16, 0.75f, true);
+    private long heldBytes;
+
+    JsonForms() {
+        this(HELD_BYTES);
+    }
+
+    JsonForms(long maxHeldBytes) {
+        this.maxHeldBytes = maxHeldBytes;
+    }
+
+    /** The entry with its content as JSON too, where it has the shape of a tree, or of several, that is not too large. */
+    ConfigEntry with(ConfigEntry entry) {
+        if (entry.getDeleted() || entry.getType() == ConfigType.CONFIG_TYPE_TEXT) {
+            return entry;
+        }
+        ByteString json = held(entry, false);
+        if (!json.isEmpty()) {
+            return entry.toBuilder().setJson(json).build();
+        }
+        ByteString documents = entry.getType() == ConfigType.CONFIG_TYPE_YAML ? held(entry, true) : ByteString.EMPTY;
+        return documents.isEmpty()
+                ? entry
+                : entry.toBuilder().setJsonDocuments(documents).build();
+    }
+
+    private ByteString held(ConfigEntry entry, boolean documents) {
+        Form form = new Form(entry.getType(), entry.getChecksum(), documents);
+        ByteString json = find(form);
+        if (json == null) {
+            json = documents ? documents(entry) : of(entry);
+            keep(form, json);
+        }
+        return json;
+    }
+
+    /** The content as JSON; empty if it has none. */
+    static ByteString of(ConfigEntry entry) {
+        JsonNode tree = Content.treeIfAny(entry.getType(), entry.getContent());
+        ByteString json = tree == null ? null : JsonContent.write(tree, Limits.CONFIG_TREE_BYTES);
+        return json == null ? ByteString.EMPTY : json;
+    }
+
+    private static ByteString documents(ConfigEntry entry) {
+        List<JsonNode> documents = Content.documentsIfAny(entry.getContent());
+        ByteString json = documents.size() < 2
+                ? null
+                : JsonContent.write(JsonNodeFactory.instance.arrayNode().addAll(documents), Limits.CONFIG_TREE_BYTES);
+        return json == null ? ByteString.EMPTY : json;
+    }
+
+    private synchronized @Nullable ByteString find(Form form) {
+        return held.get(form);
+    }
+
+    private synchronized void keep(Form form, ByteString json) {
+        if (json.size() > maxHeldBytes / 2 || held.putIfAbsent(form, json) != null) {
+            return;
+        }
+        heldBytes += bytes(json);
+        var eldest = held.values().iterator();
+        while (heldBytes > maxHeldBytes) {
+            heldBytes -= bytes(eldest.next());
+            eldest.remove();
+        }
+    }
+
+    /** An empty one is remembered too, and takes its place in the map. */
+    private static long bytes(ByteString json) {
+        return json.size() + 256L;
+    }
+
+    synchronized long heldBytes() {
+        return heldBytes;
+    }
+}

@@ -1,0 +1,192 @@
+package dev.store.server.service.configuration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+import com.networknt.schema.Error;
+import com.networknt.schema.ExecutionContext;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaLocation;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SchemaRegistryConfig;
+import com.networknt.schema.SpecificationVersion;
+import com.networknt.schema.path.PathType;
+import com.networknt.schema.regex.RegularExpression;
+import com.networknt.schema.regex.RegularExpressionFactory;
+import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.text.RegexText;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * A compiled JSON Schema. Nothing outside of the schema is ever read: references lead within it. Patterns are those of
+ * RE2, which take linear time.
+ */
+final class JsonSchema {
+    /** Past this many violations nobody reads on. */
+    private static final int MAX_VIOLATIONS = 100;
+
+    private static final Set<String> REFERENCES = Set.of("$ref", "$dynamicRef", "$recursiveRef");
+    private static final RegularExpressionFactory RE2 = JsonSchema::pattern;
+
+    /** One place in a content that the schema forbids: a JSON pointer, and why. */
+    record Violation(String path, String reason) {}
+
+    private static final class Enough extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        Enough() {
+            super(null, null, false, false);
+        }
+    }
+
+    /** Ends the validation once nobody would read on: each of many values may violate each of many rules. */
+    private static final class Errors extends ArrayList<Error> {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public boolean add(Error error) {
+            if (size() > MAX_VIOLATIONS) {
+                throw new Enough();
+            }
+            return super.add(error);
+        }
+    }
+
+    private final Schema schema;
+
+    private JsonSchema(Schema schema) {
+        this.schema = schema;
+    }
+
+    /** Compiles a schema; SCHEMA_MALFORMED if it is none. */
+    static JsonSchema compile(ByteString text) {
+        JsonNode node;
+        try {
+            node = JsonContent.parse(Content.utf8(text));
+        } catch (Content.Malformed e) {
+            String place = e.line > 0 ? ", line " + e.line + ", column " + e.column : "";
+            throw malformed(place + ": " + e.getMessage() + " (expected: well-formed json)");
+        }
+        if (!node.isObject() && !node.isBoolean()) {
+            throw malformed(": " + node.getNodeType().name().toLowerCase(Locale.ROOT) + " (expected: an object)");
+        }
+        SpecificationVersion version = version(node);
+        checkParts(node);
+        try {
+            SchemaRegistry registry = registry(version);
+            List<Error> errors = registry.getSchema(SchemaLocation.of(version.getDialectId()))
+                    .validate(node);
+            if (!errors.isEmpty()) {
+                Error first = errors.get(0);
+                throw malformed(" at \"" + first.getInstanceLocation() + "\": " + first.getMessage()
+                        + " (expected: a schema of " + version.getDialectId() + ")");
+            }
+            Schema schema = registry.getSchema(node);
+            schema.initializeValidators();
+            return new JsonSchema(schema);
+        } catch (StoreException e) {
+            throw e;
+        } catch (RuntimeException | StackOverflowError e) {
+            throw malformed(": " + ConfigRequests.shown(String.valueOf(e.getMessage())) + " (expected: a schema of "
+                    + version.getDialectId() + " whose references lead to parts of it)");
+        }
+    }
+
+    /** What the schema forbids of a content. */
+    List<Violation> violations(JsonNode content) {
+        List<Violation> violations = new ArrayList<>();
+        Errors found = new Errors();
+        try {
+            try {
+                schema.validate(content, (ExecutionContext context) -> context.setErrors(found));
+            } catch (Enough e) {
+                // What was found until here says enough.
+            }
+            for (Error error : found.subList(0, Math.min(found.size(), MAX_VIOLATIONS))) {
+                violations.add(new Violation(
+                        shortened(error.getInstanceLocation().toString()), shortened(error.getMessage())));
+            }
+        } catch (RuntimeException | StackOverflowError e) {
+            violations.add(new Violation("", "the schema cannot be evaluated: " + e));
+        }
+        return violations;
+    }
+
+    /** Reasons repeat what the schema allows, or what the content has, each as long as it likes. */
+    private static String shortened(String text) {
+        return text.length() <= Limits.CONFIG_TEXT_CHARACTERS
+                ? text
+                : text.substring(0, Limits.CONFIG_TEXT_CHARACTERS - 1) + "…";
+    }
+
+    private static SchemaRegistry registry(SpecificationVersion version) {
+        SchemaRegistryConfig config = SchemaRegistryConfig.builder()
+                .pathType(PathType.JSON_POINTER)
+                .locale(Locale.ROOT)
+                .regularExpressionFactory(RE2)
+                .build();
+        // One registry for each schema: what a schema names itself must not be seen by another.
+        return SchemaRegistry.withDefaultDialect(version, builder -> builder.schemaRegistryConfig(config)
+                .schemaLoader(loader -> loader.block(iri -> !iri.toString().contains("json-schema.org/"))));
+    }
+
+    private static SpecificationVersion version(JsonNode schema) {
+        JsonNode named = schema.get("$schema");
+        if (named == null) {
+            return SpecificationVersion.DRAFT_2020_12;
+        }
+        String id = named.asText();
+        return SpecificationVersion.fromDialectId(id)
+                .or(() -> SpecificationVersion.fromDialectId(id + "#"))
+                // Old drafts are named with http, newer habits say https.
+                .or(() -> SpecificationVersion.fromDialectId(id.replaceFirst("^https:", "http:")))
+                .orElseThrow(() -> malformed(" at \"/$schema\": \"" + ConfigRequests.shown(named.asText())
+                        + "\" (expected: the id of draft 2020-12, 2019-09, 7, 6 or 4)"));
+    }
+
+    private static void checkParts(JsonNode root) {
+        ArrayDeque<JsonNode> left = new ArrayDeque<>();
+        left.add(root);
+        while (!left.isEmpty()) {
+            JsonNode node = left.pop();
+            for (Map.Entry<String, JsonNode> field : node.properties()) {
+                JsonNode value = field.getValue();
+                if (REFERENCES.contains(field.getKey())
+                        && value.isTextual()
+                        && !value.asText().startsWith("#")) {
+                    throw malformed(": " + field.getKey() + " \"" + ConfigRequests.shown(value.asText())
+                            + "\" (expected: a reference within the schema, starting with '#')");
+                }
+                if (field.getKey().equals("pattern") && value.isTextual()) {
+                    pattern(value.asText());
+                }
+                if (field.getKey().equals("patternProperties")) {
+                    value.fieldNames().forEachRemaining(JsonSchema::pattern);
+                }
+            }
+            node.forEach(left::push);
+        }
+    }
+
+    private static RegularExpression pattern(String regex) {
+        try {
+            Pattern pattern = RegexText.compile(regex);
+            return text -> pattern.matcher(text).find();
+        } catch (PatternSyntaxException e) {
+            throw malformed(": pattern \"" + ConfigRequests.shown(regex) + "\": " + e.getDescription()
+                    + " (expected: an expression of RE2)");
+        }
+    }
+
+    private static StoreException malformed(String why) {
+        return new StoreException(ErrorCode.SCHEMA_MALFORMED, "schema" + why);
+    }
+}

@@ -1,0 +1,189 @@
+package dev.store.server.service.configuration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigType;
+import dev.store.raft.Caller;
+import dev.store.raft.access.Demand;
+import dev.store.raft.access.NameSpan;
+import dev.store.raft.keyspace.RecordKey;
+import dev.store.raft.keyspace.RecordKind;
+import dev.store.raft.v1.ConfigPolicyRecord;
+import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.records.ContentRule;
+import dev.store.server.core.records.RecordCommand;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** What must hold before a version of an entry is made, and which old ones go with it. */
+final class Judge {
+    /** Versions that one change of an entry removes at most, so that it stays small after retention was shortened. */
+    private static final int MAX_FORGOTTEN = 100;
+
+    private final ConfigView view;
+    private final Gate gate;
+    private final Map<String, ContentRule> rules;
+
+    /** @param rules for groups whose contents mean something to members */
+    Judge(ConfigView view, List<ContentRule> rules, Gate gate) {
+        this.gate = gate;
+        this.view = view;
+        this.rules = rules.stream().collect(Collectors.toUnmodifiableMap(ContentRule::group, rule -> rule));
+    }
+
+    /** Refuses another newest version than the expected one; null expects any. */
+    static void expect(EntryName name, @Nullable EntryState state, @Nullable Long expected) {
+        long actual = state == null ? 0 : state.newestNumber();
+        if (expected != null && expected != actual) {
+            throw new StoreException(
+                    ErrorCode.VERSION_CONFLICT,
+                    "version of " + name + ": " + (actual == 0 ? "0, the entry does not exist" : actual)
+                            + " (expected: " + expected + ")",
+                    Map.of(
+                            "entry", name.toString(),
+                            "expected", String.valueOf(expected),
+                            "actual", String.valueOf(actual)),
+                    null);
+        }
+    }
+
+    /** Refuses a change of the newest version while a gray release is under way. */
+    static void noGray(EntryName name, @Nullable EntryState state) {
+        if (state != null && state.record().getGrayVersion() != 0) {
+            throw new StoreException(
+                    ErrorCode.GRAY_ACTIVE,
+                    "entry: " + name + " has a gray release, version "
+                            + state.record().getGrayVersion() + " (expected: none; promote or abort it first)",
+                    Map.of("gray_version", String.valueOf(state.record().getGrayVersion())),
+                    null);
+        }
+    }
+
+    /** Whether checking a content may take longer than an event loop should be held up. */
+    boolean heavy(EntryName name, ConfigType type, ByteString content) {
+        return (type != ConfigType.CONFIG_TYPE_TEXT && content.size() > 8 * 1024)
+                || rules.containsKey(name.group())
+                || view.schema(name) != null
+                || view.schema(name.wholeGroup()) != null;
+    }
+
+    /**
+     * Refuses content that is not well-formed, or that a schema or the rule of its group forbids.
+     *
+     * @return how Spring's reading of the content differs from what a schema has checked, if it does
+     */
+    Optional<String> content(EntryName name, ConfigType type, ByteString content) {
+        AttachedSchema own = view.schema(name);
+        AttachedSchema group = view.schema(name.wholeGroup());
+        ContentRule rule = rules.get(name.group());
+        if (own == null && group == null && rule == null) {
+            Content.check(name, type, content);
+            return Optional.empty();
+        }
+        JsonNode tree = Content.tree(name, type, content);
+        if (rule != null) {
+            rule.check(new ContentRule.Draft(name.name(), type, content));
+        }
+        if (own == null && group == null) {
+            return Optional.empty();
+        }
+        if (tree == null) {
+            throw new StoreException(
+                    ErrorCode.SCHEMA_VIOLATED,
+                    "type of " + name + ": " + Content.typeName(type)
+                            + " (expected: json, yaml of one document, toml or properties, for it has a schema)",
+                    Map.of("path", "", "reason", "type " + Content.typeName(type)),
+                    null);
+        }
+        for (AttachedSchema schema : new AttachedSchema[] {group, own}) {
+            if (schema != null) {
+                schema.check(name, tree);
+            }
+        }
+        return SpringReading.difference(type, content, tree);
+    }
+
+    /**
+     * Checks the new versions of one publication against the other entries of their groups, where a group's rule relates its entries
+     * to each other. If the result depends on those entries, the command fails when one of them is written first, and the publication
+     * is planned again.
+     *
+     * @param method names the call in the audit log
+     * @param revision the views show at least this revision
+     */
+    void together(
+            Caller caller, String method, Map<EntryName, ConfigEntry> versions, RecordCommand command, long revision) {
+        rules.forEach((group, rule) -> {
+            List<ContentRule.Draft> drafts = new ArrayList<>();
+            versions.forEach((name, next) -> {
+                if (name.group().equals(group)) {
+                    drafts.add(new ContentRule.Draft(name.name(), next.getType(), next.getContent()));
+                }
+            });
+            Consumer<String> requireWrite = other -> gate.require(
+                    caller,
+                    method,
+                    Demand.write(
+                            AccessKind.ACCESS_KIND_CONFIGURATION,
+                            caller.namespace(),
+                            NameSpan.of(group + "/" + other)));
+            if (!drafts.isEmpty() && rule.checkTogether(caller.namespace(), drafts, requireWrite)) {
+                command.whenNonePutAfter(RecordKey.of(RecordKind.CONFIG, group), revision);
+            }
+        });
+    }
+
+    /** Demands that no schema was attached since a revision that could forbid what was checked. */
+    static void demandNoNewSchema(RecordCommand command, Iterable<EntryName> names, long revision) {
+        Set<EntryName> groups = new TreeSet<>();
+        names.forEach(name -> groups.add(name.wholeGroup()));
+        groups.forEach(group -> command.whenNonePutAfter(group.groupPrefix(RecordKind.CONFIG_SCHEMA), revision));
+    }
+
+    /** Demands that an entry is as the state says. */
+    static void demandUnchanged(RecordCommand command, EntryName name, @Nullable EntryState state) {
+        command.whenModifiedAt(name.key(RecordKind.CONFIG), state == null ? 0 : state.modRevision());
+    }
+
+    /**
+     * The first version to keep when another one is made.
+     *
+     * @param youngEnough first version that is young enough, 1 if all are
+     * @param next number of the version to be made
+     * @param spare a version that stays in any case; 0 if there is none
+     */
+    long firstKept(EntryName name, @Nullable EntryState state, long youngEnough, long next, long spare) {
+        ConfigPolicyRecord policy = view.policy(name);
+        int versions = policy == null || policy.getMaxVersions() == 0
+                ? Limits.CONFIG_VERSIONS_DEFAULT
+                : policy.getMaxVersions();
+        long before = state == null ? 1 : Math.max(1, state.record().getFirstKept());
+        VersionNumbers numbers = VersionNumbers.with(state, next);
+        long first = Math.max(numbers.before(next, versions - 1), youngEnough);
+        first = Math.min(first, Math.min(next, numbers.atOrAfter(before + MAX_FORGOTTEN)));
+        if (spare > 0) {
+            first = Math.min(first, spare);
+        }
+        return Math.max(before, first);
+    }
+
+    /** Removes the versions that are no longer kept. */
+    static void forget(RecordCommand command, EntryName name, @Nullable EntryState state, long firstKept) {
+        long before = state == null ? 1 : Math.max(1, state.record().getFirstKept());
+        if (firstKept > before) {
+            command.deleteBetween(name.versionKey(before), name.versionKey(firstKept));
+        }
+    }
+}

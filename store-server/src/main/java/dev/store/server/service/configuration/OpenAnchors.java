@@ -1,0 +1,46 @@
+package dev.store.server.service.configuration;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.snakeyaml.engine.v2.common.Anchor;
+import org.snakeyaml.engine.v2.events.AliasEvent;
+
+/**
+ * The mappings and lists of a YAML stream that are being read, by their anchors. No tree holds itself, and the parser would
+ * merge a mapping into itself for ever.
+ */
+final class OpenAnchors {
+    /** The newest collection that an anchor names; an anchor may be given again. */
+    private final Map<Anchor, Integer> named = new HashMap<>();
+
+    private final Deque<Integer> open = new ArrayDeque<>();
+    private int count;
+
+    void begin(Optional<Anchor> anchor) {
+        int number = count++;
+        open.push(number);
+        anchor.ifPresent(name -> named.put(name, number));
+    }
+
+    void end() {
+        open.pop();
+    }
+
+    void scalar(Optional<Anchor> anchor) {
+        anchor.ifPresent(named::remove);
+    }
+
+    /** Refuses an alias that stands within what it names. */
+    void alias(AliasEvent alias) throws Content.Malformed {
+        Integer number = named.get(alias.getAlias());
+        if (number != null && open.contains(number)) {
+            String reason = "*" + alias.getAlias() + " stands within what it names";
+            throw alias.getStartMark()
+                    .map(at -> new Content.Malformed(reason, at.getLine() + 1, at.getColumn() + 1))
+                    .orElseGet(() -> new Content.Malformed(reason, 0, 0));
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package dev.store.server.service.configuration;
+
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+import dev.store.api.text.RegexText;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigMatch;
+import dev.store.api.v1.ConfigSearchRequest;
+import dev.store.api.v1.ConfigSearchResponse;
+import dev.store.raft.v1.ConfigRecord;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** A search through the newest contents, which ends at whichever bound it meets first and says where to go on. */
+final class Search {
+    private static final long MAX_BYTES = 64L << 20;
+    private static final long MAX_NANOS = Duration.ofSeconds(2).toNanos();
+    private static final int LINE_CHARACTERS = 256;
+
+    private final ConfigSearchRequest request;
+    private final int limit;
+    private final Predicate<String> matches;
+    private final LongSupplier nanoClock;
+
+    /** Checks the request. */
+    Search(ConfigSearchRequest request, LongSupplier nanoClock) {
+        this.request = request;
+        this.nanoClock = nanoClock;
+        ConfigRequests.groupFilter(request.getGroup());
+        limit = ConfigRequests.page(request.getLimit(), dev.store.api.Limits.CONFIG_PAGE_ENTRIES);
+        if (request.getPattern().isEmpty()) {
+            throw ConfigRequests.invalid("pattern", "", "1 or more characters");
+        }
+        ConfigRequests.text("pattern", request.getPattern());
+        if (request.getAfterLine() < 0 || (request.getAfterLine() > 0 && !request.hasAfter())) {
+            throw ConfigRequests.invalid(
+                    "after_line", String.valueOf(request.getAfterLine()), "0, or the last line of the page before");
+        }
+        matches = predicate(request);
+    }
+
+    private static Predicate<String> predicate(ConfigSearchRequest request) {
+        if (!request.getRegex()) {
+            String wanted = request.getPattern();
+            if (!request.getIgnoreCase()) {
+                return line -> line.contains(wanted);
+            }
+            String lower = wanted.toLowerCase(Locale.ROOT);
+            return line -> line.toLowerCase(Locale.ROOT).contains(lower);
+        }
+        try {
+            Pattern pattern =
+                    RegexText.compile(request.getPattern(), request.getIgnoreCase() ? Pattern.CASE_INSENSITIVE : 0);
+            return line -> pattern.matcher(line).find();
+        } catch (PatternSyntaxException e) {
+            throw ConfigRequests.invalid(
+                    "pattern", request.getPattern(), "an expression of RE2: " + e.getDescription());
+        }
+    }
+
+    ConfigSearchResponse run(Stored stored, String namespace) {
+        EntryName after = request.hasAfter() ? ConfigRequests.entry(namespace, request.getAfter()) : null;
+        if (after != null && !request.getGroup().isEmpty() && !after.group().equals(request.getGroup())) {
+            // Permissions were checked for the searched group only.
+            throw ConfigRequests.invalid("after", after.toString(), "an entry of group " + request.getGroup());
+        }
+        Progress progress = new Progress(stored);
+        boolean room = after == null || request.getAfterLine() == 0 || progress.goOn(after);
+        if (room) {
+            stored.entries(namespace, request.getGroup(), after, progress::look);
+        }
+        return progress.answer.build();
+    }
+
+    private final class Progress {
+        final ConfigSearchResponse.Builder answer = ConfigSearchResponse.newBuilder();
+        private final Stored stored;
+        private final long end = nanoClock.getAsLong() + MAX_NANOS;
+        private long bytes;
+        private @Nullable EntryName last;
+
+        Progress(Stored stored) {
+            this.stored = stored;
+        }
+
+        /** Looks at the rest of the entry that the page before had no room for; false if this one has none either. */
+        boolean goOn(EntryName name) {
+            return stored.find(name)
+                    .map(record -> look(name, record, request.getAfterLine()))
+                    .orElse(true);
+        }
+
+        boolean look(EntryName name, ConfigRecord record) {
+            boolean enough = answer.getMatchesCount() >= limit
+                    || bytes > MAX_BYTES
+                    || (last != null && nanoClock.getAsLong() - end > 0);
+            if (enough) {
+                answer.setMore(true);
+                return false;
+            }
+            return look(name, record, 0);
+        }
+
+        private boolean look(EntryName name, ConfigRecord record, int afterLine) {
+            List<ConfigMatch> found = new ArrayList<>();
+            int next = 0;
+            if (!record.getDeleted() && record.getNewestVersion() > 0) {
+                ConfigEntry entry =
+                        stored.findVersion(name, record.getNewestVersion()).orElse(null);
+                next = entry == null ? 0 : look(entry, afterLine, found);
+            }
+            if (next > 0 && answer.getMatchesCount() > 0) {
+                // The next page begins with this entry.
+                answer.setMore(true);
+                return false;
+            }
+            last = name;
+            answer.setLast(name.toKey()).addAllMatches(found);
+            if (next > 0) {
+                answer.setMore(true).setLastLine(next - 1);
+            }
+            return next == 0;
+        }
+
+        /** Gathers what matches; gives the first line that there was no room for, or 0. */
+        private int look(ConfigEntry entry, int afterLine, List<ConfigMatch> found) {
+            bytes += entry.getSizeBytes();
+            int number = 0;
+            for (String line : entry.getContent().toStringUtf8().split("\n", -1)) {
+                number++;
+                if (number > afterLine && matches.test(line)) {
+                    if (answer.getMatchesCount() + found.size() == limit) {
+                        return number;
+                    }
+                    found.add(ConfigMatch.newBuilder()
+                            .setKey(entry.getKey())
+                            .setVersion(entry.getVersion())
+                            .setLine(number)
+                            .setText(line.length() > LINE_CHARACTERS ? line.substring(0, LINE_CHARACTERS) : line)
+                            .build());
+                }
+            }
+            return 0;
+        }
+    }
+}

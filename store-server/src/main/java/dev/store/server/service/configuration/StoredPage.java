@@ -1,0 +1,54 @@
+package dev.store.server.service.configuration;
+
+import dev.store.api.Limits;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigListRequest;
+import dev.store.api.v1.ConfigListResponse;
+import dev.store.raft.v1.ConfigRecord;
+import org.jspecify.annotations.Nullable;
+
+/** A page of entries as the keyspace holds them: of an earlier revision, or with their contents. */
+final class StoredPage {
+    private final ConfigListRequest request;
+    private final EntryName first;
+    private final @Nullable EntryName after;
+    private final int limit;
+    private int bytes;
+
+    StoredPage(ConfigListRequest request, EntryName first, @Nullable EntryName after, int limit) {
+        this.request = request;
+        this.first = first;
+        this.after = after;
+        this.limit = limit;
+    }
+
+    ConfigListResponse.Builder read(Stored stored) {
+        ConfigListResponse.Builder page = ConfigListResponse.newBuilder();
+        stored.entries(first.namespace(), first.group(), after, (name, record) -> {
+            boolean before = name.compareTo(first) < 0;
+            return before || (ConfigReads.within(name, first) && add(page, stored, name, record));
+        });
+        return page;
+    }
+
+    /** Adds an entry if it is wanted; false if there is no room for it. */
+    private boolean add(ConfigListResponse.Builder page, Stored stored, EntryName name, ConfigRecord record) {
+        if (record.getNewestVersion() == 0 || (record.getDeleted() && !request.getDeleted())) {
+            return true;
+        }
+        ConfigEntry entry = stored.version(name, record.getNewestVersion());
+        if (!ConfigReads.wanted(entry, request)) {
+            return true;
+        }
+        if (page.getEntriesCount() == limit || bytes >= Limits.RESULT_BYTES) {
+            page.setMore(true);
+            return false;
+        }
+        ConfigEntry given = request.getWithContent()
+                ? entry
+                : entry.toBuilder().clearContent().build();
+        bytes += given.getSerializedSize();
+        page.addEntries(given);
+        return true;
+    }
+}

@@ -1,0 +1,97 @@
+package dev.store.server.service.configuration;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.xml.XMLConstants;
+import javax.xml.parsers.ParserConfigurationException;
+import javax.xml.parsers.SAXParserFactory;
+import org.xml.sax.Attributes;
+import org.xml.sax.InputSource;
+import org.xml.sax.SAXException;
+import org.xml.sax.SAXParseException;
+import org.xml.sax.helpers.DefaultHandler;
+
+/** XML in UTF-8, without document type declarations, and so without entities of its own and without anything from outside. */
+final class XmlContent {
+    private XmlContent() {}
+
+    /** Where a file says how it is encoded: XML 1.0, 4.3.3. */
+    private static final Pattern DECLARED =
+            Pattern.compile("<\\?xml\\s[^>]{0,200}?\\sencoding\\s*=\\s*['\"]([A-Za-z][A-Za-z0-9._-]{0,40})['\"]");
+
+    static void check(String text) throws Content.Malformed {
+        declaredAsItIs(text);
+        try {
+            SAXParserFactory factory = SAXParserFactory.newInstance();
+            factory.setNamespaceAware(true);
+            factory.setFeature(XMLConstants.FEATURE_SECURE_PROCESSING, true);
+            factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
+            factory.setFeature("http://xml.org/sax/features/external-general-entities", false);
+            factory.setFeature("http://xml.org/sax/features/external-parameter-entities", false);
+            factory.newSAXParser().parse(new InputSource(new StringReader(text)), new Judge());
+        } catch (SAXParseException e) {
+            throw new Content.Malformed(
+                    String.valueOf(e.getMessage()), Math.max(0, e.getLineNumber()), Math.max(0, e.getColumnNumber()));
+        } catch (SAXException e) {
+            throw e.getException() instanceof Content.Malformed reason
+                    ? reason
+                    : new Content.Malformed(String.valueOf(e.getMessage()), 0, 0);
+        } catch (ParserConfigurationException | IOException e) {
+            throw new IllegalStateException("the XML parser of this JDK cannot be made safe", e);
+        }
+    }
+
+    /** Every reader would take the bytes for what the declaration says, and see other letters. */
+    private static void declaredAsItIs(String text) throws Content.Malformed {
+        Matcher declared = DECLARED.matcher(text);
+        if (declared.lookingAt() && !sameBytes(text, declared.group(1))) {
+            throw new Content.Malformed(
+                    "declared as " + declared.group(1) + ", but saved as UTF-8", 1, declared.start(1) + 1);
+        }
+    }
+
+    private static boolean sameBytes(String text, String encoding) {
+        try {
+            Charset charset = Charset.forName(encoding);
+            return charset.equals(StandardCharsets.UTF_8)
+                    || Arrays.equals(text.getBytes(StandardCharsets.UTF_8), text.getBytes(charset));
+        } catch (IllegalArgumentException | UnsupportedOperationException e) {
+            return false;
+        }
+    }
+
+    private static final class Judge extends DefaultHandler {
+        private final TreeSize size = new TreeSize();
+        private int depth;
+
+        @Override
+        public void startElement(String uri, String localName, String name, Attributes attributes) throws SAXException {
+            try {
+                size.add();
+                TreeSize.depth(++depth);
+            } catch (Content.Malformed e) {
+                throw new SAXException(e);
+            }
+        }
+
+        @Override
+        public void endElement(String uri, String localName, String name) {
+            depth--;
+        }
+
+        @Override
+        public void error(SAXParseException e) throws SAXException {
+            throw e;
+        }
+
+        @Override
+        public void fatalError(SAXParseException e) throws SAXException {
+            throw e;
+        }
+    }
+}

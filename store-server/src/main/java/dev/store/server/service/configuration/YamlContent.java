@@ -1,0 +1,102 @@
+package dev.store.server.service.configuration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import dev.store.api.Limits;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.events.AliasEvent;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.ScalarEvent;
+import org.snakeyaml.engine.v2.exceptions.Mark;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.schema.CoreSchema;
+
+/**
+ * YAML 1.2. Read twice: as events, which need no recursion and so can be counted safely, then as nodes that become a tree.
+ */
+final class YamlContent {
+    private static final LoadSettings SETTINGS = LoadSettings.builder()
+            .setLabel("content")
+            .setSchema(new CoreSchema())
+            .setAllowNonScalarKeys(true)
+            // What aliases stand for is counted, value by value.
+            .setMaxAliasesForCollections(Integer.MAX_VALUE)
+            .setCodePointLimit(Limits.CONFIG_CONTENT_BYTES)
+            .build();
+
+    private YamlContent() {}
+
+    /** The document as a tree; null if there are several. */
+    static @Nullable JsonNode parse(String text) throws Content.Malformed {
+        List<JsonNode> documents = documents(text);
+        return documents.size() > 1 ? null : documents.isEmpty() ? NullNode.getInstance() : documents.get(0);
+    }
+
+    /** Each document as a tree. */
+    static List<JsonNode> documents(String text) throws Content.Malformed {
+        return documents(text, false);
+    }
+
+    /** The first document, with numbers and booleans as {@link dev.store.server.core.records.WrittenScalar}s. */
+    static JsonNode parseAsWritten(String text) throws Content.Malformed {
+        return documents(text, true).stream().findFirst().orElse(NullNode.getInstance());
+    }
+
+    private static List<JsonNode> documents(String text, boolean asWritten) throws Content.Malformed {
+        try {
+            countEvents(text);
+            List<JsonNode> documents = new ArrayList<>();
+            TreeSize size = new TreeSize();
+            for (Node document : new Compose(SETTINGS).composeAllFromString(text)) {
+                documents.add(new YamlTree(size, asWritten).of(document));
+            }
+            return documents;
+        } catch (MarkedYamlEngineException e) {
+            Mark mark = e.getProblemMark().orElse(null);
+            String problem = e.getProblem() == null ? String.valueOf(e.getMessage()) : e.getProblem();
+            throw mark == null
+                    ? new Content.Malformed(problem, 0, 0)
+                    : new Content.Malformed(problem, mark.getLine() + 1, mark.getColumn() + 1);
+        } catch (YamlEngineException e) {
+            throw new Content.Malformed(String.valueOf(e.getMessage()), 0, 0);
+        }
+    }
+
+    private static void countEvents(String text) throws Content.Malformed {
+        TreeSize size = new TreeSize();
+        OpenAnchors anchors = new OpenAnchors();
+        int depth = 0;
+        for (Event event : new Parse(SETTINGS).parseString(text)) {
+            switch (event.getEventId()) {
+                case MappingStart, SequenceStart -> {
+                    size.add();
+                    TreeSize.depth(++depth);
+                    anchors.begin(((CollectionStartEvent) event).getAnchor());
+                }
+                case MappingEnd, SequenceEnd -> {
+                    depth--;
+                    anchors.end();
+                }
+                case Scalar -> {
+                    size.add();
+                    anchors.scalar(((ScalarEvent) event).getAnchor());
+                }
+                case Alias -> {
+                    size.add();
+                    anchors.alias((AliasEvent) event);
+                }
+                default -> {
+                    // Begin and end of streams and documents, comments.
+                }
+            }
+        }
+    }
+}

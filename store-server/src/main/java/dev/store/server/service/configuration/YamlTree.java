@@ -1,0 +1,115 @@
+package dev.store.server.service.configuration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
+import dev.store.server.core.records.WrittenScalar;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.exceptions.Mark;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
+import org.snakeyaml.engine.v2.nodes.Tag;
+
+/**
+ * A document of YAML as a tree of JSON, in which aliases stand for what they name and are counted again. Tags of applications, such as {@code !Ref}, say nothing
+ * about the value, which is read as if they were not there.
+ */
+final class YamlTree {
+    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+
+    private static final Set<Tag> VALUES = Set.of(Tag.INT, Tag.FLOAT, Tag.BOOL, Tag.NULL);
+    private static final Pattern BLANKS = Pattern.compile("\\s+");
+
+    private final TreeSize size;
+    private final boolean asWritten;
+    private int keyBytes;
+
+    /** Counts into a size that several documents may share. */
+    YamlTree(TreeSize size, boolean asWritten) {
+        this.asWritten = asWritten;
+        this.size = size;
+    }
+
+    JsonNode of(Node document) throws Content.Malformed {
+        return node(document, 0);
+    }
+
+    private JsonNode node(Node node, int depth) throws Content.Malformed {
+        size.add();
+        // Also ends a structure that contains itself.
+        TreeSize.depth(depth);
+        if (node instanceof MappingNode mapping) {
+            return object(mapping, depth);
+        }
+        if (node instanceof SequenceNode sequence) {
+            ArrayNode array = NODES.arrayNode();
+            for (Node item : sequence.getValue()) {
+                array.add(node(item, depth + 1));
+            }
+            return array;
+        }
+        JsonNode value = scalar((ScalarNode) node);
+        return asWritten && (value.isNumber() || value.isBoolean())
+                ? new WrittenScalar(((ScalarNode) node).getValue(), value)
+                : value;
+    }
+
+    private static JsonNode scalar(ScalarNode node) {
+        String text = node.getValue();
+        Tag tag = node.getTag();
+        if (tag.equals(Tag.BINARY)) {
+            return NODES.textNode(BLANKS.matcher(text).replaceAll(""));
+        }
+        // What is quoted has the tag of a text, unless it was given another one.
+        return tag.equals(Tag.STR) || (!node.isPlain() && !VALUES.contains(tag))
+                ? NODES.textNode(text)
+                : YamlScalars.plain(text);
+    }
+
+    private ObjectNode object(MappingNode mapping, int depth) throws Content.Malformed {
+        ObjectNode object = NODES.objectNode();
+        Set<String> names = new HashSet<>();
+        for (NodeTuple pair : mapping.getValue()) {
+            String name = name(pair.getKeyNode(), depth + 1);
+            if (!names.add(name)) {
+                throw twice(name, pair.getKeyNode());
+            }
+            object.set(name, node(pair.getValueNode(), depth + 1));
+        }
+        return object;
+    }
+
+    /** Names of JSON are texts: a key that is a structure becomes its JSON. */
+    private String name(Node key, int depth) throws Content.Malformed {
+        if (key instanceof ScalarNode scalar) {
+            size.add();
+            return scalar.getValue();
+        }
+        @Nullable ByteString json = JsonContent.write(node(key, depth), Limits.CONFIG_CONTENT_BYTES - keyBytes);
+        if (json == null) {
+            throw malformed("keys that are structures, of more than " + Limits.CONFIG_CONTENT_BYTES + " bytes", key);
+        }
+        keyBytes += json.size();
+        return json.toStringUtf8();
+    }
+
+    private static Content.Malformed twice(String name, Node at) {
+        return malformed("\"" + ConfigRequests.shown(name) + "\" stands twice", at);
+    }
+
+    private static Content.Malformed malformed(String reason, Node at) {
+        Mark mark = at.getStartMark().orElse(null);
+        return mark == null
+                ? new Content.Malformed(reason, 0, 0)
+                : new Content.Malformed(reason, mark.getLine() + 1, mark.getColumn() + 1);
+    }
+}

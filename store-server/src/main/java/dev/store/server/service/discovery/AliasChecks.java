@@ -1,0 +1,86 @@
+package dev.store.server.service.discovery;
+
+import dev.store.api.v1.AliasCheck;
+import dev.store.api.v1.Check;
+import dev.store.api.v1.CheckState;
+import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.MemberRole;
+import dev.store.raft.Caller;
+import dev.store.raft.Replica;
+import dev.store.server.core.records.Instances;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/** On the leader, gives each alias check the status of the instance or node that it refers to. One thread calls {@link #run}. */
+final class AliasChecks {
+    private static final Caller JOB = Caller.job("checks");
+
+    private final Replica replica;
+    private final Registry registry;
+    private final ServiceView view;
+    private final Set<CheckId> inFlight = ConcurrentHashMap.newKeySet();
+
+    AliasChecks(Replica replica, Registry registry) {
+        this.replica = replica;
+        this.registry = registry;
+        this.view = registry.view();
+    }
+
+    void run() {
+        var info = replica.info();
+        if (info.role() != MemberRole.MEMBER_ROLE_LEADER || !info.ready()) {
+            return;
+        }
+        for (String namespace : view.namespaces()) {
+            for (LiveInstance live : view.find(namespace, InstanceIndex.By.ALIAS, "")) {
+                live.instance().getChecksList().stream()
+                        .filter(Check::hasAlias)
+                        .forEach(check -> update(new CheckId(namespace, live.key(), check.getName()), live, check));
+            }
+        }
+    }
+
+    private void update(CheckId id, LiveInstance live, Check check) {
+        Registry.CheckResult result = result(id, targets(id.namespace(), live, check.getAlias()));
+        CheckState known = CheckStates.find(live, id.check());
+        if ((known.getStatus() != result.status() || !known.getOutput().equals(result.output())) && inFlight.add(id)) {
+            // After a failure the next run tries again.
+            var unused = registry.report(JOB.in(id.namespace()), id.instance(), "", result)
+                    .whenComplete((written, failure) -> inFlight.remove(id));
+        }
+    }
+
+    private List<LiveInstance> targets(String namespace, LiveInstance owner, AliasCheck alias) {
+        String host = alias.getHost().isEmpty() ? Instances.host(owner.instance()) : alias.getHost();
+        return Stream.concat(
+                        Stream.ofNullable(view.find(namespace, InstanceKey.of(Instances.nodeRef(host)))),
+                        view.find(namespace, InstanceIndex.By.HOST, host).stream()
+                                .filter(live -> live.key().id().equals(alias.getId()))
+                                .filter(live -> alias.getService().isEmpty()
+                                        || alias.getService().equals(live.key().service())))
+                .toList();
+    }
+
+    /** Leaves out the alias check itself, which would otherwise stay critical for ever on the node that it refers to. */
+    private static Registry.CheckResult result(CheckId id, List<LiveInstance> targets) {
+        HealthStatus status = HealthStatus.HEALTH_STATUS_PASSING;
+        String output = "All checks passing.";
+        for (LiveInstance target : targets) {
+            if (target.instance().getDraining()) {
+                return new Registry.CheckResult(
+                        id.check(), HealthStatus.HEALTH_STATUS_CRITICAL, "Aliased target is in maintenance", false);
+            }
+            for (CheckState state : target.checks()) {
+                boolean itself =
+                        target.key().equals(id.instance()) && state.getName().equals(id.check());
+                if (!itself && state.getStatusValue() > status.getNumber()) {
+                    status = state.getStatus();
+                    output = "Aliased check \"" + state.getName() + "\" failing";
+                }
+            }
+        }
+        return new Registry.CheckResult(id.check(), status, output, false);
+    }
+}

@@ -1,0 +1,49 @@
+package dev.store.server.service.discovery;
+
+import dev.store.api.v1.Check;
+import dev.store.api.v1.Instance;
+import dev.store.server.settings.ChecksSettings;
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+
+/** Refuses registrations whose active checks this cluster would not do. */
+final class CheckRules {
+    private final ChecksSettings settings;
+
+    CheckRules(ChecksSettings settings) {
+        this.settings = settings;
+    }
+
+    void check(Instance instance) {
+        for (int i = 0; i < instance.getChecksCount(); i++) {
+            Check check = instance.getChecks(i);
+            if (!ActiveCheck.isActive(check)) {
+                continue;
+            }
+            String field = "instance.checks[" + i + "]";
+            if (!settings.enabled()) {
+                throw InstanceRequests.invalid(
+                        field,
+                        InstanceRequests.shown(check.getName()) + " is active",
+                        "reported; checks.enabled is off on this member");
+            }
+            byte[] literal = NetUtil.createByteArrayFromIpAddressString(instance.getAddress());
+            if (literal != null && !allowed(literal)) {
+                throw InstanceRequests.invalid(
+                        "instance.address",
+                        instance.getAddress(),
+                        "within checks.allowed, " + settings.allowed() + ", because of an active check");
+            }
+        }
+    }
+
+    private boolean allowed(byte[] address) {
+        try {
+            InetAddress parsed = InetAddress.getByAddress(address);
+            return settings.allowed().stream().anyMatch(range -> range.contains(parsed));
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package dev.store.server.service.discovery;
+
+import dev.store.api.error.StoreException;
+import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.server.core.grpc.NameLookups;
+import dev.store.server.core.grpc.NodeThreads;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Face;
+import dev.store.server.core.module.Ports;
+import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.NewestLevel;
+import dev.store.server.core.records.RecordView;
+import dev.store.server.settings.ChecksSettings;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/** Services and their instances. */
+public final class DiscoveryFace implements Face {
+    private final ServiceWatches watches;
+    private final ServiceView view;
+    private final NameLookups names = new NameLookups(InetAddress::getAllByName, System::nanoTime);
+
+    /** @param executor runs the turns of watches */
+    public DiscoveryFace(Executor executor) {
+        watches = new ServiceWatches(executor);
+        view = new ServiceView(watches);
+    }
+
+    /** Services and their instances, for other faces. */
+    public KnownServices known() {
+        return new SharedServices(view);
+    }
+
+    @Override
+    public List<RecordView> views() {
+        return List.of(view);
+    }
+
+    @Override
+    public void open(Core core, Ports ports) {
+        Registry registry = new Registry(core.replica(), core.records(), view);
+        CheckRules checks = new CheckRules(core.settings().checks());
+        UpgradeRules upgrade =
+                new UpgradeRules(new NewestLevel(core.replica(), core.records(), FeatureLevel.ADAPTER_PARITY));
+        startJobs(core, registry);
+        DiscoveryService service = new DiscoveryService(
+                registry,
+                new Heartbeats(core.replica(), registry, core.headers()),
+                core.headers(),
+                instance -> {
+                    checks.check(instance);
+                    return upgrade.check(instance);
+                },
+                core.gate());
+        ports.grpc()
+                .add(service.bound(
+                        watches,
+                        new ServiceWatches.Sources(view, core.records(), core.records()::reached),
+                        core.quotas()));
+    }
+
+    private void startJobs(Core core, Registry registry) {
+        NodeThreads threads = core.threads();
+        Reaper reaper = new Reaper(core.replica(), registry, System::nanoTime);
+        threads.every(Duration.ofMillis(250), "instances", reaper::run);
+        threads.every(Duration.ofMillis(250), "aliases", new AliasChecks(core.replica(), registry)::run);
+        threads.every(Duration.ofSeconds(1), "outputs", registry::writeLateOutputs);
+        ChecksSettings checks = core.settings().checks();
+        if (checks.enabled()) {
+            Probes probes = new Probes(checks.allowed(), threads.eventLoops(), names);
+            ActiveChecks active = new ActiveChecks(core.replica(), core.members(), registry, probes, threads.timer());
+            threads.every(Duration.ofSeconds(1), "checks", active::run);
+        }
+    }
+
+    @Override
+    public void measure(Figures figures) {
+        view.measure(figures);
+    }
+
+    @Override
+    public void cutOff(StoreException cause) {
+        watches.endAll(cause);
+    }
+
+    @Override
+    public void stop() {
+        watches.stop();
+    }
+
+    @Override
+    public void close() {
+        names.close();
+    }
+}

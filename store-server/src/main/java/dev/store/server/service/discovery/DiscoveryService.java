@@ -1,0 +1,352 @@
+package dev.store.server.service.discovery;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.Check;
+import dev.store.api.v1.DeregisterRequest;
+import dev.store.api.v1.DeregisterResponse;
+import dev.store.api.v1.DiscoveryGrpc;
+import dev.store.api.v1.ForgetServiceRequest;
+import dev.store.api.v1.ForgetServiceResponse;
+import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.HeartbeatRequest;
+import dev.store.api.v1.HeartbeatResponse;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceRef;
+import dev.store.api.v1.ListServicesRequest;
+import dev.store.api.v1.ListServicesResponse;
+import dev.store.api.v1.ReadConsistency;
+import dev.store.api.v1.ReadOptions;
+import dev.store.api.v1.RegisterRequest;
+import dev.store.api.v1.RegisterResponse;
+import dev.store.api.v1.ResolveRequest;
+import dev.store.api.v1.ResolveResponse;
+import dev.store.api.v1.SetPolicyRequest;
+import dev.store.api.v1.SetPolicyResponse;
+import dev.store.api.v1.UpdateCheckRequest;
+import dev.store.api.v1.UpdateCheckResponse;
+import dev.store.api.v1.UpdateInstanceRequest;
+import dev.store.api.v1.UpdateInstanceResponse;
+import dev.store.raft.Caller;
+import dev.store.raft.access.Demand;
+import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.Rights;
+import dev.store.raft.keyspace.Requests;
+import dev.store.raft.v1.CommandResult;
+import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.grpc.Headers;
+import dev.store.server.core.grpc.ReadFilter;
+import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.core.quota.Quotas;
+import dev.store.server.core.records.HostAddress;
+import io.grpc.ServerServiceDefinition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** The calls of {@code store.v1.Discovery}, less those whose answers are encoded before. */
+final class DiscoveryService {
+    /** Each of them may name many instances. */
+    private static final int HEARTBEATS_AT_ONCE = 16;
+
+    private static final int REPLACES_MAX = 64;
+
+    private static final ReadOptions FROM_MEMORY = ReadOptions.newBuilder()
+            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+            .build();
+
+    private static final Rule<HeartbeatRequest> BEATS =
+            Rule.writeEach(AccessKind.ACCESS_KIND_SERVICES, request -> request.getRefsList().stream()
+                    .map(ref -> NameSpan.of(ref.getService()))
+                    .distinct()
+                    .toList());
+
+    private final Registry registry;
+    private final Heartbeats heartbeats;
+    private final Headers headers;
+    private final RegistrationRules rules;
+    private final Gate gate;
+
+    DiscoveryService(Registry registry, Heartbeats heartbeats, Headers headers, RegistrationRules rules, Gate gate) {
+        this.registry = registry;
+        this.heartbeats = heartbeats;
+        this.headers = headers;
+        this.rules = rules;
+        this.gate = gate;
+    }
+
+    /** The service for a port; the answers of some methods are encoded before. */
+    ServerServiceDefinition bound(ServiceWatches watches, ServiceWatches.Sources sources, Quotas quotas) {
+        return new ServiceMethods(DiscoveryGrpc.getServiceDescriptor(), Caller.STORE)
+                .answer(
+                        DiscoveryGrpc.getRegisterMethod(),
+                        Rule.changes(DiscoveryService::demandRegistration),
+                        this::register)
+                .answer(
+                        DiscoveryGrpc.getDeregisterMethod(),
+                        Rule.write(
+                                AccessKind.ACCESS_KIND_SERVICES,
+                                request -> NameSpan.of(request.getRef().getService())),
+                        this::deregister)
+                .answer(
+                        DiscoveryGrpc.getUpdateInstanceMethod(),
+                        Rule.write(
+                                AccessKind.ACCESS_KIND_SERVICES,
+                                request -> NameSpan.of(request.getRef().getService())),
+                        this::updateInstance)
+                .answer(DiscoveryGrpc.getHeartbeatMethod(), BEATS, this::beat)
+                .answerInOrder(DiscoveryGrpc.getHeartbeatStreamMethod(), BEATS, HEARTBEATS_AT_ONCE, this::beat)
+                .answer(
+                        DiscoveryGrpc.getUpdateCheckMethod(),
+                        Rule.write(
+                                AccessKind.ACCESS_KIND_SERVICES,
+                                request -> NameSpan.of(request.getRef().getService())),
+                        this::updateCheck)
+                .answer(
+                        DiscoveryGrpc.getSetPolicyMethod(),
+                        Rule.manage(AccessKind.ACCESS_KIND_SERVICES, request -> NameSpan.of(request.getService())),
+                        this::setPolicy)
+                .answer(
+                        DiscoveryGrpc.getForgetServiceMethod(),
+                        Rule.manage(AccessKind.ACCESS_KIND_SERVICES, request -> NameSpan.of(request.getService())),
+                        this::forgetService)
+                .answer(
+                        DiscoveryGrpc.getListServicesMethod(),
+                        Rule.read(
+                                AccessKind.ACCESS_KIND_SERVICES, request -> NameSpan.prefix(request.getPrefixBytes())),
+                        this::listServices)
+                .answerEncoded(
+                        DiscoveryGrpc.getResolveMethod(),
+                        Rule.read(AccessKind.ACCESS_KIND_SERVICES, request -> NameSpan.of(request.getService())),
+                        this::resolve)
+                .serveEncoded(
+                        DiscoveryGrpc.getWatchServicesMethod(),
+                        Rule.read(
+                                AccessKind.ACCESS_KIND_SERVICES,
+                                request -> request.hasService() ? NameSpan.of(request.getService()) : NameSpan.ALL),
+                        (caller, request, call) -> {
+                            quotas.countCallAsWatch(caller.namespace());
+                            watches.open(caller, request, call, sources);
+                        })
+                .bound();
+    }
+
+    /** An alias check shows the health of another service, so it needs the permission to read that service. */
+    private static void demandRegistration(Rights rights, Caller caller, RegisterRequest request) {
+        AccessKind kind = AccessKind.ACCESS_KIND_SERVICES;
+        rights.demand(Demand.write(
+                kind, caller.namespace(), NameSpan.of(request.getInstance().getService())));
+        for (InstanceRef replaced : request.getReplacesList()) {
+            rights.demand(Demand.write(kind, caller.namespace(), NameSpan.of(replaced.getService())));
+        }
+        for (Check check : request.getInstance().getChecksList()) {
+            if (check.hasAlias()) {
+                String service = check.getAlias().getService();
+                rights.demand(
+                        Demand.read(kind, caller.namespace(), service.isEmpty() ? NameSpan.ALL : NameSpan.of(service)));
+            }
+        }
+    }
+
+    private CompletableFuture<RegisterResponse> register(Caller caller, RegisterRequest request) {
+        Instance instance = request.getInstance();
+        InstanceRequests.instance(instance);
+        requireUsableAddress(caller, instance);
+        InstanceRequests.registration("registration", request.getRegistration());
+        InstanceRequests.between("replaces", request.getReplacesCount(), 0, REPLACES_MAX);
+        request.getReplacesList().forEach(ref -> InstanceRequests.ref("replaces", ref));
+        CheckRequests.results(request);
+        String replaced = replacedAddress(caller, instance);
+        return rules.check(instance)
+                .thenCompose(allowed -> registry.register(caller, request))
+                .thenApply(revision -> RegisterResponse.newBuilder()
+                        .setHeader(headers.at(revision))
+                        .setTtlMs(instance.getTtlMs())
+                        .setReplacedAddress(replaced)
+                        .build());
+    }
+
+    /**
+     * Refuses an address that no proxy can call. Consul and Eureka accept such addresses, and so did older versions, whose instances can
+     * be registered again. Proxies are not sent those instances.
+     */
+    private void requireUsableAddress(Caller caller, Instance instance) {
+        if (!caller.via().equals(Caller.STORE) || HostAddress.isUsable(instance.getAddress())) {
+            return;
+        }
+        LiveInstance before = registry.view().find(caller.namespace(), InstanceKey.of(instance));
+        if (before == null || !before.instance().getAddress().equals(instance.getAddress())) {
+            throw InstanceRequests.invalid(
+                    "instance.address",
+                    InstanceRequests.shown(instance.getAddress()),
+                    "a host name or an IP address, without a port, a link-local zone or leading zeros");
+        }
+    }
+
+    /** Empty if it is the same, and for a caller who may register but not see what is registered. */
+    private String replacedAddress(Caller caller, Instance instance) {
+        LiveInstance before = registry.view().find(caller.namespace(), InstanceKey.of(instance));
+        if (before == null || before.instance().getAddress().equals(instance.getAddress())) {
+            return "";
+        }
+        Demand toSee =
+                Demand.read(AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameSpan.of(instance.getService()));
+        ReadFilter filter =
+                gate.filter(caller, DiscoveryGrpc.getRegisterMethod().getFullMethodName());
+        return filter.allows(toSee) ? before.instance().getAddress() : "";
+    }
+
+    private CompletableFuture<DeregisterResponse> deregister(Caller caller, DeregisterRequest request) {
+        InstanceKey key = InstanceRequests.ref("ref", request.getRef());
+        return registry.deregister(caller, key, request.getRef().getRegistration())
+                .thenApply(result -> DeregisterResponse.newBuilder()
+                        .setHeader(headers.at(result.getRevision()))
+                        .setFound(result.getTxn().getSucceeded())
+                        .build());
+    }
+
+    private CompletableFuture<UpdateInstanceResponse> updateInstance(Caller caller, UpdateInstanceRequest request) {
+        InstanceKey key = InstanceRequests.ref("ref", request.getRef());
+        return registry.update(caller, key, request).thenApply(result -> UpdateInstanceResponse.newBuilder()
+                .setHeader(headers.at(result.getRevision()))
+                .build());
+    }
+
+    private CompletableFuture<HeartbeatResponse> beat(Caller caller, HeartbeatRequest request) {
+        InstanceRequests.between("refs", request.getRefsCount(), 1, Limits.HEARTBEAT_INSTANCES);
+        List<Heartbeats.Sign> signs = new ArrayList<>(request.getRefsCount());
+        for (int i = 0; i < request.getRefsCount(); i++) {
+            InstanceKey key = InstanceRequests.ref("refs[" + i + "]", request.getRefs(i));
+            signs.add(new Heartbeats.Sign(key, request.getRefs(i).getRegistration()));
+        }
+        return registry.records().fresh(FROM_MEMORY).thenCompose(revision -> heartbeats.beat(caller, signs));
+    }
+
+    private CompletableFuture<UpdateCheckResponse> updateCheck(Caller caller, UpdateCheckRequest request) {
+        InstanceKey key = InstanceRequests.ref("ref", request.getRef());
+        InstanceRequests.id("check", request.getCheck());
+        InstanceRequests.between("status", request.getStatusValue(), 1, 3);
+        Registry.CheckResult result =
+                new Registry.CheckResult(request.getCheck(), request.getStatus(), request.getOutput(), true);
+        return registry.report(caller, key, request.getRef().getRegistration(), result)
+                .thenCompose(this::reported);
+    }
+
+    private CompletableFuture<UpdateCheckResponse> reported(Optional<CommandResult> written) {
+        UpdateCheckResponse.Builder response = UpdateCheckResponse.newBuilder().setChanged(written.isPresent());
+        if (written.isPresent()) {
+            return CompletableFuture.completedFuture(
+                    response.setHeader(headers.at(written.get().getRevision())).build());
+        }
+        return registry.records().fresh(FROM_MEMORY).thenApply(revision -> response.setHeader(headers.at(revision))
+                .build());
+    }
+
+    private CompletableFuture<SetPolicyResponse> setPolicy(Caller caller, SetPolicyRequest request) {
+        InstanceRequests.name("service", request.getService());
+        InstanceRequests.policy(request.getPolicy());
+        return registry.setPolicy(caller, request.getService(), request.hasPolicy() ? request.getPolicy() : null)
+                .thenApply(result -> SetPolicyResponse.newBuilder()
+                        .setHeader(headers.at(result.getRevision()))
+                        .build());
+    }
+
+    private CompletableFuture<ForgetServiceResponse> forgetService(Caller caller, ForgetServiceRequest request) {
+        InstanceRequests.name("service", request.getService());
+        return registry.forget(caller, request.getService()).thenApply(result -> ForgetServiceResponse.newBuilder()
+                .setHeader(headers.at(result.getRevision()))
+                .build());
+    }
+
+    private CompletableFuture<ListServicesResponse> listServices(Caller caller, ListServicesRequest request) {
+        InstanceRequests.text("prefix", request.getPrefix(), Limits.DISCOVERY_NAME_CHARACTERS);
+        InstanceRequests.text("after", request.getAfter(), Limits.DISCOVERY_NAME_CHARACTERS);
+        InstanceRequests.between("limit", request.getLimit(), 0, Limits.PAGE_ENTRIES);
+        ReadOptions read = request.hasRead() ? request.getRead() : FROM_MEMORY;
+        return fresh(read).thenApply(revision -> list(caller, request, revision));
+    }
+
+    private ListServicesResponse list(Caller caller, ListServicesRequest request, long revision) {
+        int limit = request.getLimit() == 0 ? Limits.PAGE_ENTRIES : request.getLimit();
+        boolean inside = request.getAfter().compareTo(request.getPrefix()) >= 0;
+        ListServicesResponse.Builder response = ListServicesResponse.newBuilder();
+        long shown = revision;
+        for (ServiceSnapshot service : registry.view()
+                .services(caller.namespace())
+                .tailMap(
+                        inside ? request.getAfter() : request.getPrefix(),
+                        !inside || request.getAfter().isEmpty())
+                .values()) {
+            if (!service.name().startsWith(request.getPrefix())) {
+                break;
+            }
+            if (response.getServicesCount() == limit) {
+                response.setMore(true);
+                break;
+            }
+            response.addServices(service.summary());
+            shown = Math.max(shown, service.lastChange());
+        }
+        return response.setHeader(headers.at(shown)).build();
+    }
+
+    /** Answers with the encoded instances that fit. */
+    private CompletableFuture<ByteString> resolve(Caller caller, ResolveRequest request) {
+        InstanceRequests.service("service", request.getService());
+        check(request);
+        CompletableFuture<Long> fresh = request.hasRead()
+                ? fresh(request.getRead())
+                : registry.records().fresh(FROM_MEMORY);
+        return fresh.thenApply(revision -> resolve(caller, request, revision));
+    }
+
+    private static void check(ResolveRequest request) {
+        InstanceRequests.between("limit", request.getLimit(), 0, Limits.SERVICE_INSTANCES);
+        InstanceRequests.between("tags", request.getTagsCount(), 0, Limits.INSTANCE_TAGS);
+        InstanceRequests.between("metadata", request.getMetadataCount(), 0, Limits.INSTANCE_METADATA);
+        for (HealthStatus status : request.getStatusesList()) {
+            if (status == HealthStatus.UNRECOGNIZED || status == HealthStatus.HEALTH_STATUS_UNSPECIFIED) {
+                throw InstanceRequests.invalid("statuses", status.name(), "passing, warning or critical");
+            }
+        }
+    }
+
+    private ByteString resolve(Caller caller, ResolveRequest request, long revision) {
+        ServiceSnapshot service = registry.view().service(caller.namespace(), request.getService());
+        // The revision was read before the snapshot, so the snapshot shows the service at the greater of the two.
+        long shown = service == null ? revision : Math.max(revision, service.lastChange());
+        ByteString header = ResolveResponse.newBuilder()
+                .setHeader(headers.at(shown))
+                .build()
+                .toByteString();
+        if (service == null) {
+            return header;
+        }
+        boolean plain = Selection.isPlain(request);
+        return header.concat(
+                plain ? service.plainAnswer() : Selection.of(service, request).encoded(service));
+    }
+
+    private CompletableFuture<Long> fresh(ReadOptions read) {
+        Requests.read(read);
+        return registry.records().fresh(read);
+    }
+
+    /** What a member demands of registrations beyond their form. */
+    interface RegistrationRules {
+        /** Throws or fails if the instance may not be registered here. */
+        CompletableFuture<?> check(Instance instance);
+    }
+
+    /** Says that there is no place for one more watch. */
+    static StoreException tooManyWatches() {
+        return new StoreException(
+                ErrorCode.OVERLOADED,
+                "watches of services: " + Limits.SERVICE_WATCHES + " (expected: fewer on this member)");
+    }
+}

@@ -1,0 +1,97 @@
+package dev.store.server.service.discovery;
+
+import dev.store.api.v1.Check;
+import dev.store.api.v1.Instance;
+import dev.store.server.core.records.Instances;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the instances of one namespace by something other than their service. The thread of the view writes it, and any thread reads
+ * it. It holds keys only, so a reader looks each instance up in the view and must expect that it has just changed or gone.
+ */
+final class InstanceIndex {
+    /** What instances are found by. */
+    enum By {
+        ID,
+        /** The name of the node in lower case. */
+        HOST,
+        /** The name of a check. */
+        CHECK,
+        /** Having an alias check; the name is empty. */
+        ALIAS
+    }
+
+    private static final InstanceKey LOWEST = new InstanceKey("", "", "");
+
+    private record Entry(By by, String name, InstanceKey key) {}
+
+    private final NavigableSet<Entry> entries = new ConcurrentSkipListSet<>(
+            Comparator.comparing(Entry::by).thenComparing(Entry::name).thenComparing(Entry::key));
+
+    /** Names of services in lower case, each with those of its spellings that are not in lower case. */
+    private final Map<String, Set<String>> spellings = new ConcurrentHashMap<>();
+
+    /** Takes the change of an instance; null stands for one that is not registered. */
+    void replace(@Nullable LiveInstance before, @Nullable LiveInstance after) {
+        Set<Entry> kept = entries(after);
+        entries.addAll(kept);
+        entries(before).stream().filter(entry -> !kept.contains(entry)).forEach(entries::remove);
+    }
+
+    private static Set<Entry> entries(@Nullable LiveInstance live) {
+        Set<Entry> found = new HashSet<>();
+        if (live == null) {
+            return found;
+        }
+        Instance instance = live.instance();
+        if (instance.getChecksList().stream().anyMatch(Check::hasAlias)) {
+            found.add(new Entry(By.ALIAS, "", live.key()));
+        }
+        if (!Instances.isNode(instance)) {
+            found.add(new Entry(By.ID, instance.getId(), live.key()));
+            found.add(new Entry(By.HOST, Instances.host(instance).toLowerCase(Locale.ROOT), live.key()));
+            instance.getChecksList().forEach(check -> found.add(new Entry(By.CHECK, check.getName(), live.key())));
+        }
+        return found;
+    }
+
+    List<InstanceKey> find(By by, String name) {
+        String wanted = by == By.HOST ? name.toLowerCase(Locale.ROOT) : name;
+        return entries.subSet(new Entry(by, wanted, LOWEST), new Entry(by, wanted + '\0', LOWEST)).stream()
+                .map(Entry::key)
+                .toList();
+    }
+
+    /** Takes note of a service that has become known or was forgotten. */
+    void service(String name, boolean known) {
+        String lower = name.toLowerCase(Locale.ROOT);
+        if (lower.equals(name)) {
+            return;
+        }
+        spellings.compute(lower, (key, before) -> {
+            Set<String> names = new HashSet<>(before == null ? Set.of() : before);
+            if (known) {
+                names.add(name);
+            } else {
+                names.remove(name);
+            }
+            return names.isEmpty() ? null : Set.copyOf(names);
+        });
+    }
+
+    /** The name in lower case, whether or not such a service is known, and the other spellings that are known. */
+    Stream<String> spellings(String name) {
+        String lower = name.toLowerCase(Locale.ROOT);
+        return Stream.concat(Stream.of(lower), spellings.getOrDefault(lower, Set.of()).stream());
+    }
+}

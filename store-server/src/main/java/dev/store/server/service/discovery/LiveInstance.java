@@ -1,0 +1,202 @@
+package dev.store.server.service.discovery;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.CheckState;
+import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceState;
+import dev.store.server.core.records.KnownInstance;
+import java.io.ByteArrayOutputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** An instance as it is at some revision. Immutable, and encoded at most once however often it is sent. */
+final class LiveInstance {
+    /** Where an instance without weight stands. */
+    static final int DEFAULT_WEIGHT = 100;
+
+    private final InstanceKey key;
+    private final String registration;
+    private final InstanceState state;
+    private final long leaseId;
+    private final long criticalRevision;
+    private final boolean lapseUnnoted;
+    private final Map<String, StoredCheck> storedChecks;
+    private final Instance registered;
+    private final @Nullable LiveInstance node;
+    private volatile @Nullable ByteString encoded;
+
+    /**
+     * Makes an instance.
+     *
+     * @param registration which process has registered it; empty if it did not say
+     * @param leaseId lease of its heartbeat; 0 if it is persistent or has lapsed
+     * @param criticalRevision revision since which its own checks have been critical without interruption; 0 if it is not
+     * @param lapseUnnoted whether it has lapsed and no record says since when
+     * @param storedChecks the record of each check that has one
+     */
+    LiveInstance(
+            InstanceKey key,
+            String registration,
+            InstanceState state,
+            long leaseId,
+            long criticalRevision,
+            boolean lapseUnnoted,
+            Map<String, StoredCheck> storedChecks) {
+        this.key = key;
+        this.registration = registration;
+        this.state = state;
+        this.leaseId = leaseId;
+        this.criticalRevision = criticalRevision;
+        this.lapseUnnoted = lapseUnnoted;
+        this.storedChecks = Map.copyOf(storedChecks);
+        this.registered = state.getInstance();
+        this.node = null;
+    }
+
+    private LiveInstance(LiveInstance own, InstanceState shown, @Nullable LiveInstance node) {
+        this.key = own.key;
+        this.registration = own.registration;
+        this.state = shown;
+        this.leaseId = own.leaseId;
+        this.criticalRevision = own.criticalRevision;
+        this.lapseUnnoted = own.lapseUnnoted;
+        this.storedChecks = own.storedChecks;
+        this.registered = own.registered;
+        this.node = node;
+    }
+
+    /**
+     * The record of a check's result.
+     *
+     * @param leaseId 0 unless the check has a TTL that has not expired
+     */
+    record StoredCheck(long revision, long leaseId) {}
+
+    /** The same instance, with another state for clients to see. */
+    LiveInstance shownAs(InstanceState shown, @Nullable LiveInstance onNode) {
+        return new LiveInstance(this, shown, onNode);
+    }
+
+    KnownInstance known() {
+        return new KnownInstance(registered, state);
+    }
+
+    InstanceKey key() {
+        return key;
+    }
+
+    /** Whether it is what a caller means that names a registration, or none. */
+    boolean isOf(String wanted) {
+        return wanted.isEmpty() || registration.isEmpty() || registration.equals(wanted);
+    }
+
+    String registration() {
+        return registration;
+    }
+
+    InstanceState state() {
+        return state;
+    }
+
+    /** The instance as it was registered. Clients see the one in {@link #state}. */
+    Instance instance() {
+        return registered;
+    }
+
+    HealthStatus status() {
+        return state.getStatus();
+    }
+
+    boolean critical() {
+        return state.getStatus() == HealthStatus.HEALTH_STATUS_CRITICAL;
+    }
+
+    /** Whether it is still starting: a check of it has not been in order yet. */
+    boolean neverWell() {
+        for (CheckState check : state.getChecksList()) {
+            if (check.getNeverWell()) {
+                return true;
+            }
+        }
+        return state.hasNode() && state.getNode().getChecksList().stream().anyMatch(CheckState::getNeverWell);
+    }
+
+    boolean draining() {
+        return state.getInstance().getDraining();
+    }
+
+    boolean ephemeral() {
+        return state.getInstance().getTtlMs() > 0;
+    }
+
+    List<CheckState> checks() {
+        return state.getChecksList();
+    }
+
+    long leaseId() {
+        return leaseId;
+    }
+
+    long criticalRevision() {
+        return criticalRevision;
+    }
+
+    boolean lapseUnnoted() {
+        return lapseUnnoted;
+    }
+
+    /** Revision of the record of a check; 0 if there is none. */
+    long checkRevision(String check) {
+        StoredCheck stored = storedChecks.get(check);
+        return stored == null ? 0 : stored.revision;
+    }
+
+    /** The lease of a check; 0 if it has no TTL or has expired. */
+    long checkLease(String check) {
+        StoredCheck stored = storedChecks.get(check);
+        return stored == null ? 0 : stored.leaseId;
+    }
+
+    /** The leases of its heartbeat and checks. */
+    List<Long> leases() {
+        return Stream.concat(Stream.of(leaseId), storedChecks.values().stream().map(StoredCheck::leaseId))
+                .filter(lease -> lease != 0)
+                .toList();
+    }
+
+    /** The checks whose TTL has expired, and for which no record says so yet. */
+    List<CheckState> unnotedExpiries() {
+        return registered.getChecksList().stream()
+                .filter(check -> check.getReported().getTtlMs() > 0 && !storedChecks.containsKey(check.getName()))
+                .map(check -> CheckStates.find(this, check.getName()))
+                .toList();
+    }
+
+    /** The encoded {@link InstanceState}. */
+    ByteString encoded() {
+        ByteString bytes = encoded;
+        if (bytes == null) {
+            bytes = node == null ? state.toByteString() : encodedWith(node.encoded());
+            encoded = bytes;
+        }
+        return bytes;
+    }
+
+    /** All instances of a node share the bytes of its state, so that a large node does not multiply the memory that they need. */
+    private ByteString encodedWith(ByteString nodeState) {
+        ByteArrayOutputStream own = new ByteArrayOutputStream();
+        own.writeBytes(state.toBuilder().clearNode().build().toByteArray());
+        SnapshotChange.writeHead(own, InstanceState.NODE_FIELD_NUMBER, nodeState.size());
+        return ByteString.copyFrom(own.toByteArray()).concat(nodeState);
+    }
+
+    /** Whether whoever has been sent the one need not be sent the other. */
+    boolean looksLike(LiveInstance other) {
+        return this == other
+                || (state.getModRevision() == other.state.getModRevision()
+                        && encoded().equals(other.encoded()));
+    }
+}

@@ -1,0 +1,75 @@
+package dev.store.server.service.discovery;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/**
+ * Bounds how often a mere change of what a check says is written: outputs often hold times or counters, and would turn
+ * each look at an instance into a log entry. A new status is always written. The newest output that came too soon waits here
+ * until it may be written.
+ */
+final class OutputRate {
+    private static final long INTERVAL_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final int REMEMBERED = 10_000;
+
+    private final LongSupplier nanoClock;
+    private final Map<CheckId, Long> writtenNanos = bounded();
+    private final Map<CheckId, Runnable> waiting = bounded();
+
+    OutputRate(LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
+    }
+
+    /** Whether a new output may be written now; if so, it counts as written. */
+    synchronized boolean mayWrite(CheckId check) {
+        long now = nanoClock.getAsLong();
+        Long last = writtenNanos.get(check);
+        if (last != null && now - last < INTERVAL_NANOS) {
+            return false;
+        }
+        writtenNanos.remove(check);
+        writtenNanos.put(check, now);
+        return true;
+    }
+
+    /** Has an output written later that may not be now, unless a newer one comes before. */
+    synchronized void later(CheckId check, Runnable write) {
+        waiting.put(check, write);
+    }
+
+    /** Forgets the output that waits, for it is not the newest any more. */
+    synchronized void forget(CheckId check) {
+        waiting.remove(check);
+    }
+
+    /** Takes out those that may be written by now. */
+    synchronized List<Runnable> due() {
+        long now = nanoClock.getAsLong();
+        List<Runnable> due = new ArrayList<>();
+        for (Iterator<Map.Entry<CheckId, Runnable>> all = waiting.entrySet().iterator(); all.hasNext(); ) {
+            Map.Entry<CheckId, Runnable> one = all.next();
+            Long last = writtenNanos.get(one.getKey());
+            if (last == null || now - last >= INTERVAL_NANOS) {
+                due.add(one.getValue());
+                all.remove();
+            }
+        }
+        return due;
+    }
+
+    private static <V> Map<CheckId, V> bounded() {
+        return new LinkedHashMap<>() {
+            private static final long serialVersionUID = 1L;
+
+            @Override
+            protected boolean removeEldestEntry(Map.Entry<CheckId, V> eldest) {
+                return size() > REMEMBERED;
+            }
+        };
+    }
+}

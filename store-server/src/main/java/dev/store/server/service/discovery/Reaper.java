@@ -1,0 +1,228 @@
+package dev.store.server.service.discovery;
+
+import dev.store.api.v1.Check;
+import dev.store.api.v1.CheckState;
+import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.InstanceState;
+import dev.store.api.v1.MemberRole;
+import dev.store.raft.Caller;
+import dev.store.raft.Replica;
+import dev.store.raft.v1.CheckRecord;
+import dev.store.server.core.records.RecordCommand;
+import dev.store.server.core.records.Records;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * On the leader, notes since when instances have been without sign of life, and removes those that were critical for too
+ * long. Its clock is monotonic and starts anew with each leadership: a removal may come late, never early. Each removal
+ * is guarded by the revisions of what was seen, so that an instance that has come back meanwhile stays.
+ */
+final class Reaper {
+    /** Time without heartbeat of an ephemeral instance that names none. */
+    static final long DEFAULT_AFTER_MS = 60_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Reaper.class);
+    private static final Caller JOB = Caller.job("instances");
+    private static final int NOTES_PER_COMMAND = 50;
+    private static final int UNDER_WAY_MAX = 1_000;
+
+    /**
+     * One uninterrupted period in which an instance, or one of its checks, was critical.
+     *
+     * @param check empty for the instance as a whole
+     * @param start tells this period from earlier ones: a revision for the instance, a time for a check
+     */
+    private record Outage(
+            String namespace, InstanceKey key, String check, long start, long instanceRevision, boolean silent) {}
+
+    private final Replica replica;
+    private final Records records;
+    private final ServiceView view;
+    private final LongSupplier nanoClock;
+    private final RemovalBudget budget = new RemovalBudget();
+    private final Set<Object> underWay = ConcurrentHashMap.newKeySet();
+    private Map<Outage, Long> seenNanos = new HashMap<>();
+    private long term;
+
+    Reaper(Replica replica, Registry registry, LongSupplier nanoClock) {
+        this.replica = replica;
+        this.records = registry.records();
+        this.view = registry.view();
+        this.nanoClock = nanoClock;
+    }
+
+    /** One look at everything; called every now and then, by one thread. */
+    void run() {
+        var info = replica.info();
+        if (info.role() != MemberRole.MEMBER_ROLE_LEADER || !info.ready()) {
+            seenNanos.clear();
+            budget.clear();
+            return;
+        }
+        if (info.term() != term) {
+            term = info.term();
+            seenNanos.clear();
+            budget.clear();
+        }
+        long now = nanoClock.getAsLong();
+        Map<Outage, Long> still = new HashMap<>();
+        for (String namespace : view.namespaces()) {
+            List<LiveInstance> unnoted = new ArrayList<>();
+            for (ServiceSnapshot service : view.servicesAndNodes(namespace)) {
+                if (service.summary().getCritical() > 0) {
+                    look(namespace, service, now, still, unnoted);
+                }
+            }
+            note(namespace, unnoted);
+        }
+        seenNanos = still;
+    }
+
+    private void look(
+            String namespace, ServiceSnapshot service, long now, Map<Outage, Long> still, List<LiveInstance> unnoted) {
+        for (LiveInstance live : service.instances()) {
+            if (!live.critical()) {
+                continue;
+            }
+            if (live.lapseUnnoted() || !live.unnotedExpiries().isEmpty()) {
+                unnoted.add(live);
+            }
+            outages(namespace, live).forEach((outage, afterMs) -> {
+                long since = seenNanos.getOrDefault(outage, now);
+                still.put(outage, since);
+                if (afterMs > 0
+                        && now - since >= TimeUnit.MILLISECONDS.toNanos(afterMs + Protection.holdMs(service))
+                        && underWay.size() < UNDER_WAY_MAX
+                        && !underWay.contains(outage)
+                        && budget.take(
+                                namespace + "/" + service.name(),
+                                service.instances().size(),
+                                now)) {
+                    remove(outage, live);
+                }
+            });
+        }
+    }
+
+    /** The outages of an instance, each with the time after which it removes the instance. Those of its node do not count. */
+    private static Map<Outage, Long> outages(String namespace, LiveInstance live) {
+        Map<Outage, Long> outages = new HashMap<>();
+        InstanceState state = live.state();
+        if (live.criticalRevision() != 0) {
+            boolean silent = !live.instance().hasDeregisterAfterMs() && silent(live);
+            outages.put(
+                    new Outage(namespace, live.key(), "", live.criticalRevision(), state.getModRevision(), silent),
+                    removedAfterMs(live));
+        }
+        for (Check check : live.instance().getChecksList()) {
+            CheckState result = CheckStates.find(live, check.getName());
+            if (check.getDeregisterAfterMs() > 0 && result.getStatus() == HealthStatus.HEALTH_STATUS_CRITICAL) {
+                outages.put(
+                        new Outage(
+                                namespace,
+                                live.key(),
+                                check.getName(),
+                                result.getSinceMs(),
+                                state.getCreateRevision(),
+                                false),
+                        check.getDeregisterAfterMs());
+            }
+        }
+        return outages;
+    }
+
+    /** Time after which an instance is removed; 0 for never. */
+    static long removedAfterMs(LiveInstance live) {
+        if (live.instance().hasDeregisterAfterMs()) {
+            return live.instance().getDeregisterAfterMs();
+        }
+        // One that lives would only register again, and each time lose what was reported of it.
+        return silent(live) ? DEFAULT_AFTER_MS : 0;
+    }
+
+    private static boolean silent(LiveInstance live) {
+        return live.ephemeral() && live.leaseId() == 0;
+    }
+
+    private void remove(Outage outage, LiveInstance live) {
+        InstanceKey key = live.key();
+        RecordCommand command = RecordCommand.by(JOB.in(outage.namespace))
+                .whenModifiedAt(key.instanceRecord(), live.state().getModRevision());
+        if (outage.check.isEmpty() && silent(live)) {
+            command.whenMissing(key.heartbeatRecord());
+        } else {
+            live.checks().stream()
+                    .filter(check -> check.getStatus() == HealthStatus.HEALTH_STATUS_CRITICAL)
+                    .forEach(check -> command.whenModifiedAt(
+                            key.checkRecord(check.getName()), live.checkRevision(check.getName())));
+        }
+        live.leases().forEach(command::revoke);
+        underWay.add(outage);
+        var unused = records.commit(Registry.removal(command, key).build()).whenComplete((result, failure) -> {
+            underWay.remove(outage);
+            if (failure == null && result.getTxn().getSucceeded()) {
+                LOG.info(
+                        "instance removed, it was critical for too long: namespace={} instance={} revision={}",
+                        outage.namespace,
+                        key,
+                        result.getRevision());
+            }
+        });
+    }
+
+    /** Records when heartbeats and checks expired, which a member that restarts could not tell otherwise. */
+    private void note(String namespace, List<LiveInstance> unnoted) {
+        List<LiveInstance> batch = new ArrayList<>();
+        int notes = 0;
+        for (LiveInstance live : unnoted) {
+            if (underWay.size() < UNDER_WAY_MAX && underWay.add(live)) {
+                batch.add(live);
+                notes += Math.max(1, live.unnotedExpiries().size());
+                if (notes >= NOTES_PER_COMMAND) {
+                    notes = 0;
+                    writeNotes(namespace, batch);
+                    batch = new ArrayList<>();
+                }
+            }
+        }
+        if (!batch.isEmpty()) {
+            writeNotes(namespace, batch);
+        }
+    }
+
+    private void writeNotes(String namespace, List<LiveInstance> batch) {
+        RecordCommand command = RecordCommand.by(JOB.in(namespace));
+        for (LiveInstance live : batch) {
+            InstanceKey key = live.key();
+            command.whenModifiedAt(key.instanceRecord(), live.state().getModRevision());
+            if (live.lapseUnnoted()) {
+                command.whenMissing(key.heartbeatRecord())
+                        .put(
+                                key.checkRecord(InstanceKey.HEARTBEAT),
+                                CheckRecord.newBuilder()
+                                        .setStatus(HealthStatus.HEALTH_STATUS_CRITICAL)
+                                        .setSinceMs(live.checks().get(0).getSinceMs())
+                                        .build());
+            }
+            for (CheckState expired : live.unnotedExpiries()) {
+                command.whenMissing(key.checkRecord(expired.getName()))
+                        .put(
+                                key.checkRecord(expired.getName()),
+                                CheckStates.next(expired, expired.getStatus(), expired.getOutput()));
+            }
+        }
+        Set<LiveInstance> noted = new HashSet<>(batch);
+        // If one of them has changed, none is noted now; those still due are looked at again in a moment.
+        var unused = records.commit(command.build()).whenComplete((result, failure) -> underWay.removeAll(noted));
+    }
+}

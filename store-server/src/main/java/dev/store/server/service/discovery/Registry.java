@@ -1,0 +1,405 @@
+package dev.store.server.service.discovery;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.CheckState;
+import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.ReadOptions;
+import dev.store.api.v1.RegisterRequest;
+import dev.store.api.v1.ServicePolicy;
+import dev.store.api.v1.UpdateInstanceRequest;
+import dev.store.raft.Caller;
+import dev.store.raft.Replica;
+import dev.store.raft.v1.CheckRecord;
+import dev.store.raft.v1.Command;
+import dev.store.raft.v1.CommandResult;
+import dev.store.raft.v1.InstanceRecord;
+import dev.store.raft.v1.RenewedLease;
+import dev.store.raft.v1.ServiceRecord;
+import dev.store.server.core.records.RecordCommand;
+import dev.store.server.core.records.Records;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** What changes services: each change is one command, guarded by what was read where it depends on it. */
+final class Registry {
+    private static final SecureRandom IDS = new SecureRandom();
+    private static final int TRIES = 5;
+    /** Detail of the error for a caller whose instance has been registered by another process. */
+    private static final String REPLACED = "replaced";
+
+    private final Replica replica;
+    private final Records records;
+    private final ServiceView view;
+    private final OutputRate outputs = new OutputRate(System::nanoTime);
+
+    Registry(Replica replica, Records records, ServiceView view) {
+        this.replica = replica;
+        this.records = records;
+        this.view = view;
+    }
+
+    /**
+     * What a check found.
+     *
+     * @param byOwner whether the owner of the instance says so, and not a member that looked
+     */
+    record CheckResult(String check, HealthStatus status, String output, boolean byOwner) {}
+
+    ServiceView view() {
+        return view;
+    }
+
+    Records records() {
+        return records;
+    }
+
+    /** Registers an instance in place of the one that is there, and completes with the revision. */
+    CompletableFuture<Long> register(Caller caller, RegisterRequest request) {
+        return register(caller, request, 1);
+    }
+
+    /** The first attempt uses this member's view as it is, so it concludes nothing without a command. */
+    private CompletableFuture<Long> register(Caller caller, RegisterRequest request, int number) {
+        InstanceKey key = InstanceKey.of(request.getInstance());
+        RegisterCommand command = new RegisterCommand(caller, request, view);
+        ServiceSnapshot service = view.service(caller.namespace(), key.service());
+        if (command.addsInstance() && service != null && service.instances().size() >= Limits.SERVICE_INSTANCES) {
+            throw new StoreException(
+                    ErrorCode.TOO_LARGE,
+                    "instances of service " + key.service() + ": "
+                            + service.instances().size() + " (expected: at most " + Limits.SERVICE_INSTANCES + ")");
+        }
+        boolean conflict = request.hasIfModRevision() && request.getIfModRevision() != command.presentRevision();
+        if (number == 1 && (conflict || command.changesNothing() || request.getReplacesCount() > 0)) {
+            return registerAgain(caller, request, number);
+        }
+        if (conflict) {
+            throw new StoreException(
+                    ErrorCode.VERSION_CONFLICT,
+                    "if_mod_revision: " + request.getIfModRevision() + " (expected: the present revision of instance "
+                            + key + "; read it again)");
+        }
+        CompletableFuture<Set<Long>> renewed =
+                command.isConditional() ? renew(caller, command.leases()) : CompletableFuture.completedFuture(Set.of());
+        return renewed.thenCompose(alive -> {
+            if (command.changesNothing()
+                    && (command.heartbeatLease() == 0 || alive.contains(command.heartbeatLease()))) {
+                return CompletableFuture.completedFuture(records.reached());
+            }
+            return records.commitAndShow(command.build())
+                    .thenCompose(result -> result.getTxn().getSucceeded()
+                            ? CompletableFuture.completedFuture(result.getRevision())
+                            : registerAgain(caller, request, number));
+        });
+    }
+
+    private CompletableFuture<Long> registerAgain(Caller caller, RegisterRequest request, int number) {
+        if (number >= TRIES) {
+            throw contended(InstanceKey.of(request.getInstance()));
+        }
+        return records.fresh(ReadOptions.getDefaultInstance())
+                .thenCompose(revision -> register(caller, request, number + 1));
+    }
+
+    /** Renews leases at the leader, and completes with those that were still alive. */
+    private CompletableFuture<Set<Long>> renew(Caller caller, List<Long> leases) {
+        if (leases.isEmpty()) {
+            return CompletableFuture.completedFuture(Set.of());
+        }
+        return replica.keepAlive(caller.namespace(), leases).thenApply(reply -> reply.getLeasesList().stream()
+                .filter(lease -> lease.getTtlMs() > 0)
+                .map(RenewedLease::getLeaseId)
+                .collect(Collectors.toSet()));
+    }
+
+    static InstanceRecord record(Caller caller, Instance instance, String registration) {
+        return InstanceRecord.newBuilder()
+                .setInstance(instance)
+                .setRegistration(registration)
+                .setFromAddress(caller.address())
+                .setFromInterface(caller.recordedVia())
+                .build();
+    }
+
+    /** @param registration takes out the instance only as long as it is that one; empty means whoever's it is */
+    CompletableFuture<CommandResult> deregister(Caller caller, InstanceKey key, String registration) {
+        return registration.isEmpty()
+                ? records.commitAndShow(removal(caller, key, view.find(caller.namespace(), key))
+                        .whenPresent(key.instanceRecord())
+                        .lastAttempt()
+                        .build())
+                : deregister(caller, key, registration, 1);
+    }
+
+    private CompletableFuture<CommandResult> deregister(
+            Caller caller, InstanceKey key, String registration, int number) {
+        LiveInstance live = view.find(caller.namespace(), key);
+        long revision = live == null ? 0 : live.state().getModRevision();
+        boolean own = live != null && live.isOf(registration);
+        RecordCommand command = removal(caller, key, live).whenModifiedAt(key.instanceRecord(), revision);
+        if (!own) {
+            // Asked all the same, in vain: an earlier attempt of the same operation may have taken effect.
+            command.whenPresent(key.instanceRecord()).whenMissing(key.instanceRecord());
+        }
+        boolean last = number >= (own ? TRIES : 2);
+        if (last) {
+            // A registration that is still on its way must not come after the answer that there is none.
+            command.lastAttempt();
+        }
+        return records.commitAndShow(command.build())
+                .thenCompose(result -> result.getTxn().getSucceeded() || last
+                        ? CompletableFuture.completedFuture(result)
+                        : records.fresh(ReadOptions.getDefaultInstance())
+                                .thenCompose(fresh -> deregister(caller, key, registration, number + 1)));
+    }
+
+    private static RecordCommand removal(Caller caller, InstanceKey key, @Nullable LiveInstance live) {
+        RecordCommand command = RecordCommand.by(caller);
+        if (live != null) {
+            live.leases().forEach(command::revoke);
+        }
+        return removal(command, key);
+    }
+
+    /** Removes all records of an instance, and leaves a trace of when. */
+    static RecordCommand removal(RecordCommand command, InstanceKey key) {
+        return deleteRecords(command, key).touch(key.serviceRecord());
+    }
+
+    static RecordCommand deleteRecords(RecordCommand command, InstanceKey key) {
+        return command.delete(key.instanceRecord())
+                .delete(key.heartbeatRecord())
+                .deleteAll(key.checkRecords());
+    }
+
+    CompletableFuture<CommandResult> update(Caller caller, InstanceKey key, UpdateInstanceRequest change) {
+        return attempt(
+                        caller,
+                        key,
+                        live -> {
+                            demand(live, change.getRef().getRegistration());
+                            if (change.hasWeight() && change.getWeight() == 0) {
+                                // It would mean 100, and whoever says it means the opposite.
+                                throw InstanceRequests.invalid(
+                                        "weight", "0", "1 to " + Limits.INSTANCE_WEIGHT + "; drain keeps callers away");
+                            }
+                            Instance changed = changed(live.instance(), change);
+                            InstanceRequests.instance(changed);
+                            return Optional.of(RecordCommand.by(caller)
+                                    .whenModifiedAt(
+                                            key.instanceRecord(), live.state().getModRevision())
+                                    .put(key.instanceRecord(), record(caller, changed, live.registration()))
+                                    .build());
+                        },
+                        1)
+                .thenApply(Optional::orElseThrow);
+    }
+
+    private static Instance changed(Instance present, UpdateInstanceRequest change) {
+        Instance.Builder changed = present.toBuilder();
+        if (change.hasDraining()) {
+            changed.setDraining(change.getDraining());
+        }
+        if (change.hasWeight()) {
+            changed.setWeight(change.getWeight());
+        }
+        if (change.hasVersion()) {
+            changed.setVersion(change.getVersion());
+        }
+        change.getMetadataRemovedList().forEach(changed::removeMetadata);
+        changed.putAllMetadata(change.getMetadataMap());
+        change.getAdapterFieldsRemovedList().forEach(changed::removeAdapterFields);
+        changed.putAllAdapterFields(change.getAdapterFieldsMap());
+        if (change.getSetTags()) {
+            changed.clearTags().addAllTags(change.getTagsList());
+        }
+        return changed.build();
+    }
+
+    /**
+     * Writes the result of a check if it says something new: another status at once, another output only now and then.
+     *
+     * @param registration whose instance is meant; empty means whoever's
+     * @return the result of the command; empty if nothing had to be written
+     */
+    CompletableFuture<Optional<CommandResult>> report(
+            Caller caller, InstanceKey key, String registration, CheckResult result) {
+        LiveInstance known = view.find(caller.namespace(), key);
+        long lease = known == null || !known.isOf(registration) ? 0 : known.checkLease(result.check());
+        return renew(caller, lease == 0 ? List.of() : List.of(lease))
+                .thenCompose(renewed -> attempt(
+                        caller,
+                        key,
+                        live -> {
+                            demand(live, registration);
+                            return command(caller, live, result, renewed.contains(live.checkLease(result.check())));
+                        },
+                        1));
+    }
+
+    private static void demand(LiveInstance live, String registration) {
+        if (!live.isOf(registration)) {
+            throw new StoreException(
+                    ErrorCode.INSTANCE_NOT_FOUND,
+                    "instance " + live.key() + " was registered by another process since (expected: by the caller)",
+                    Map.of(REPLACED, "true"),
+                    null);
+        }
+    }
+
+    /** @param renewed whether the lease of the check is known to be alive; if not, a check with a TTL gets a new one */
+    private Optional<Command> command(Caller caller, LiveInstance live, CheckResult result, boolean renewed) {
+        String check = result.check();
+        if (result.byOwner()) {
+            CheckStates.reported(live, check);
+        }
+        CheckState known = CheckStates.find(live, check);
+        String output = CheckStates.shortened(result.output());
+        long written = live.checkRevision(check);
+        long ttlMs = CheckStates.ttlMs(live.instance(), check);
+        boolean same = written > 0 && known.getStatus() == result.status() && (ttlMs == 0 || renewed);
+        CheckId id = new CheckId(caller.namespace(), live.key(), check);
+        outputs.forget(id);
+        if (same && known.getOutput().equals(output)) {
+            return Optional.empty();
+        }
+        if (same && !outputs.mayWrite(id)) {
+            if (result.byOwner()) {
+                // Members look again and again, owners may have said it once for all.
+                outputs.later(id, () -> reportLate(caller.with(null), id, result, written));
+            }
+            return Optional.empty();
+        }
+        CheckRecord value = CheckStates.next(known, result.status(), output);
+        ByteString record = live.key().checkRecord(check);
+        RecordCommand command = RecordCommand.by(caller)
+                // What was found of the instance before must not be said of the one that has taken its place.
+                .whenModifiedAt(live.key().instanceRecord(), live.state().getModRevision())
+                .whenModifiedAt(record, written);
+        if (ttlMs == 0) {
+            command.put(record, value);
+        } else if (renewed) {
+            command.putKeepingLease(record, value);
+        } else {
+            long lease = newLease();
+            command.grant(lease, ttlMs).put(record, value, lease);
+            if (live.checkLease(check) != 0) {
+                command.revoke(live.checkLease(check));
+            }
+        }
+        return Optional.of(command.build());
+    }
+
+    /** Writes outputs that came too soon after others; to be called every second or so. */
+    void writeLateOutputs() {
+        outputs.due().forEach(Runnable::run);
+    }
+
+    private void reportLate(Caller caller, CheckId id, CheckResult result, long written) {
+        // Unless the check has said something else since, perhaps by way of another member.
+        var unused = attempt(
+                caller,
+                id.instance(),
+                live -> live.checkRevision(id.check()) == written
+                        ? command(caller, live, result, true)
+                        : Optional.empty(),
+                1);
+    }
+
+    CompletableFuture<CommandResult> setPolicy(Caller caller, String service, @Nullable ServicePolicy policy) {
+        ServiceRecord.Builder value = ServiceRecord.newBuilder();
+        if (policy != null) {
+            value.setPolicy(policy);
+        }
+        return records.commitAndShow(RecordCommand.by(caller)
+                .put(InstanceKey.serviceRecord(service), value.build())
+                .build());
+    }
+
+    CompletableFuture<CommandResult> forget(Caller caller, String service) {
+        return records.commitAndShow(RecordCommand.by(caller)
+                        .whenNoneStartsWith(InstanceKey.instanceRecords(service))
+                        .delete(InstanceKey.serviceRecord(service))
+                        .build())
+                .thenApply(result -> {
+                    if (!result.getTxn().getSucceeded()) {
+                        throw new StoreException(
+                                ErrorCode.SERVICE_IN_USE,
+                                "service: " + service + " has instances (expected: none; deregister them first)");
+                    }
+                    return result;
+                });
+    }
+
+    /**
+     * Reads an instance, builds a command of it, and does both again if the instance has changed meanwhile. The first
+     * attempt reads what this member knows, the others what the cluster knows.
+     *
+     * @return the result of the command; empty if none was needed
+     */
+    private CompletableFuture<Optional<CommandResult>> attempt(
+            Caller caller, InstanceKey key, Function<LiveInstance, Optional<Command>> build, int number) {
+        LiveInstance live = view.find(caller.namespace(), key);
+        if (live == null && number > 1) {
+            return CompletableFuture.failedFuture(unknown(key));
+        }
+        if (live == null) {
+            return again(caller, key, build, number);
+        }
+        Optional<Command> command;
+        try {
+            command = build.apply(live);
+        } catch (StoreException e) {
+            // What this member knows may be old.
+            return number > 1 ? CompletableFuture.failedFuture(e) : again(caller, key, build, number);
+        }
+        if (command.isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return records.commitAndShow(command.get()).thenCompose(result -> {
+            if (result.getTxn().getSucceeded()) {
+                return CompletableFuture.completedFuture(Optional.of(result));
+            }
+            if (number >= TRIES) {
+                return CompletableFuture.failedFuture(contended(key));
+            }
+            return again(caller, key, build, number);
+        });
+    }
+
+    private CompletableFuture<Optional<CommandResult>> again(
+            Caller caller, InstanceKey key, Function<LiveInstance, Optional<Command>> build, int number) {
+        return records.fresh(ReadOptions.getDefaultInstance())
+                .thenCompose(revision -> attempt(caller, key, build, number + 1));
+    }
+
+    private static StoreException contended(InstanceKey key) {
+        return new StoreException(
+                ErrorCode.OVERLOADED,
+                "instance " + key + " changed " + TRIES
+                        + " times while it was to be changed (expected: fewer writers)");
+    }
+
+    static StoreException unknown(InstanceKey key) {
+        return new StoreException(
+                ErrorCode.INSTANCE_NOT_FOUND,
+                "instance: service \"" + key.service() + "\", node \"" + key.node() + "\", id \"" + key.id()
+                        + "\" (expected: a registered one)");
+    }
+
+    static long newLease() {
+        // Positive and never 0; 62 random bits do not collide.
+        return (IDS.nextLong() >>> 2) + 1;
+    }
+}

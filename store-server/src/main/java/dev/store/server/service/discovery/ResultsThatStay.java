@@ -1,0 +1,43 @@
+package dev.store.server.service.discovery;
+
+import dev.store.api.v1.Check;
+import dev.store.api.v1.CheckState;
+import dev.store.api.v1.Instance;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Tells which results of checks do not hold any more when an instance is registered again: those of checks that are gone or
+ * look elsewhere now, and all of them if another process has taken the place of the one before.
+ */
+final class ResultsThatStay {
+    private ResultsThatStay() {}
+
+    /** Names of the checks whose results are to be forgotten. */
+    static List<String> without(LiveInstance before, Instance instance, String registration) {
+        // A persistent instance has no life of its own: whoever registers it again says the same once more.
+        boolean sameLife = instance.getTtlMs() == 0 || before.isOf(registration);
+        List<String> forgotten = new ArrayList<>();
+        for (CheckState state : before.checks()) {
+            boolean stays = sameLife && holds(state.getName(), before.instance(), instance);
+            if (!stays && !state.getName().equals(InstanceKey.HEARTBEAT)) {
+                forgotten.add(state.getName());
+            }
+        }
+        return forgotten;
+    }
+
+    private static boolean holds(String name, Instance before, Instance now) {
+        for (Check check : now.getChecksList()) {
+            if (check.getName().equals(name)) {
+                boolean samePlace = now.getAddress().equals(before.getAddress())
+                        && now.getPortsList().equals(before.getPortsList());
+                return check.hasReported()
+                        ? before.getChecksList().stream()
+                                .anyMatch(old -> old.getName().equals(name) && old.hasReported())
+                        : samePlace && before.getChecksList().contains(check);
+            }
+        }
+        return false;
+    }
+}

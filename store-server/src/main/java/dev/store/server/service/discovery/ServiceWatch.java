@@ -1,0 +1,220 @@
+package dev.store.server.service.discovery;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.WatchServicesResponse;
+import dev.store.server.core.grpc.AnswerStream;
+import dev.store.server.core.grpc.Unread;
+import dev.store.server.core.records.Instances;
+import io.grpc.stub.ServerCallStreamObserver;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One watch of services: remembers which snapshot of each service it has sent, and when the connection takes more sends
+ * what leads from there to the present one. So a slow watcher holds old snapshots, and no queue that could grow.
+ */
+final class ServiceWatch extends AnswerStream<ByteString> {
+    /** After so many messages others get their turn on the thread. */
+    private static final int MESSAGES_PER_TURN = 64;
+
+    /**
+     * What is watched.
+     *
+     * @param service the one service; null for all
+     * @param namesOnly no instances
+     * @param nodes whether a watch of all services includes the records of nodes
+     */
+    record Wanted(String namespace, @Nullable String service, boolean namesOnly, boolean nodes) {
+        Wanted(String namespace, @Nullable String service, boolean namesOnly) {
+            this(namespace, service, namesOnly, false);
+        }
+    }
+
+    private final Wanted wanted;
+    private final ServiceWatches.Sources sources;
+    private final Set<String> changed = ConcurrentHashMap.newKeySet();
+    private volatile boolean allChanged = true;
+    private volatile boolean started;
+
+    // Only touched by the pump.
+    private final Map<String, ServiceSnapshot> sent = new HashMap<>();
+    private final ArrayDeque<ByteString> messages = new ArrayDeque<>();
+    /**
+     * All names to look at, when anything may have changed. They do not go through the set of changed ones, which would stay as large
+     * as it ever was, and be searched as a whole for each later change.
+     */
+    private Iterator<String> listed = Collections.emptyIterator();
+
+    private boolean completed;
+    private final Unread unread;
+
+    ServiceWatch(
+            ServerCallStreamObserver<ByteString> call,
+            Wanted wanted,
+            ServiceWatches.Sources sources,
+            Executor executor) {
+        super(call, executor);
+        this.wanted = wanted;
+        this.sources = sources;
+        this.unread = new Unread(sources.nanoClock());
+    }
+
+    void start() {
+        started = true;
+        wake();
+    }
+
+    void changed(String service) {
+        if (wanted.service() == null && !wanted.nodes() && service.equals(Instances.NODES)) {
+            return;
+        }
+        changed.add(service);
+        if (unread.isTooLong()) {
+            fail(Unread.refusal("watch of services", "watch again from the last revision"));
+            return;
+        }
+        wake();
+    }
+
+    void allChanged() {
+        allChanged = true;
+        wake();
+    }
+
+    /** The node stops. */
+    void stop() {
+        fail(new StoreException(ErrorCode.NOT_READY, "the member is stopping"));
+    }
+
+    @Override
+    protected void release() {
+        sent.clear();
+        messages.clear();
+        changed.clear();
+        listed = Collections.emptyIterator();
+    }
+
+    @Override
+    protected void work() {
+        if (!started) {
+            return;
+        }
+        int written = 0;
+        unread.look(call().isReady());
+        while (isWritable()) {
+            if (written++ == MESSAGES_PER_TURN) {
+                wake();
+                return;
+            }
+            ByteString message = next();
+            if (message == null) {
+                return;
+            }
+            call().onNext(message);
+        }
+        unread.look(false);
+    }
+
+    private @Nullable ByteString next() {
+        while (messages.isEmpty()) {
+            // Before the snapshots, so that they show at least this revision.
+            long reached = sources.reached().getAsLong();
+            if (allChanged) {
+                allChanged = false;
+                noteAll();
+            }
+            String service = nextName();
+            if (service != null) {
+                collect(service, reached);
+            } else if (!completed) {
+                completed = true;
+                return WatchServicesResponse.newBuilder()
+                        .setRevision(Math.max(reached, lastSent()))
+                        .setComplete(true)
+                        .build()
+                        .toByteString();
+            } else {
+                return null;
+            }
+        }
+        return messages.poll();
+    }
+
+    private @Nullable String nextName() {
+        if (listed.hasNext()) {
+            return listed.next();
+        }
+        listed = Collections.emptyIterator();
+        Iterator<String> names = changed.iterator();
+        String name = names.hasNext() ? names.next() : null;
+        if (name != null) {
+            // Before looking, so that what changes afterwards is noted again.
+            names.remove();
+        }
+        return name;
+    }
+
+    private long lastSent() {
+        return sent.values().stream()
+                .mapToLong(ServiceSnapshot::lastChange)
+                .max()
+                .orElse(0);
+    }
+
+    private void noteAll() {
+        String one = wanted.service();
+        if (one != null) {
+            changed.add(one);
+        } else {
+            Set<String> names =
+                    new HashSet<>(sources.view().services(wanted.namespace()).keySet());
+            names.addAll(sent.keySet());
+            if (wanted.nodes()) {
+                names.add(Instances.NODES);
+            }
+            listed = names.iterator();
+        }
+    }
+
+    private void collect(String name, long reached) {
+        ServiceSnapshot before = sent.get(name);
+        ServiceSnapshot now = sources.view().service(wanted.namespace(), name);
+        if (now == before) {
+            return;
+        }
+        if (now == null) {
+            sent.remove(name);
+            if (before != null) {
+                messages.addAll(
+                        wanted.namesOnly()
+                                ? java.util.List.of(WatchServicesResponse.newBuilder()
+                                        .setRevision(reached)
+                                        .addServicesRemoved(name)
+                                        .build()
+                                        .toByteString())
+                                : SnapshotChange.forgotten(before, reached));
+            }
+            return;
+        }
+        sent.put(name, now);
+        if (!wanted.namesOnly()) {
+            messages.addAll(now.changeFrom(before).messages());
+        } else if (before == null || !before.summary().equals(now.summary())) {
+            messages.add(WatchServicesResponse.newBuilder()
+                    .setRevision(now.lastChange())
+                    .addServices(now.summary())
+                    .build()
+                    .toByteString());
+        }
+    }
+}

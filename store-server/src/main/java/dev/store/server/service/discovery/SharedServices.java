@@ -1,0 +1,70 @@
+package dev.store.server.service.discovery;
+
+import dev.store.server.core.records.Instances;
+import dev.store.server.core.records.KnownInstance;
+import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.KnownServices;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The view as other faces see it. */
+record SharedServices(ServiceView view) implements KnownServices {
+    @Override
+    public @Nullable KnownService service(String namespace, String name) {
+        ServiceSnapshot service = name.equals(Instances.NODES) ? null : view.service(namespace, name);
+        return service == null ? null : service.known();
+    }
+
+    @Override
+    public @Nullable KnownService nodes(String namespace) {
+        ServiceSnapshot nodes = view.service(namespace, Instances.NODES);
+        return nodes == null ? null : nodes.known();
+    }
+
+    @Override
+    public @Nullable KnownInstance node(String namespace, String name) {
+        LiveInstance node = view.find(namespace, InstanceKey.of(Instances.nodeRef(name)));
+        return node == null ? null : node.known();
+    }
+
+    @Override
+    public List<KnownInstance> onHost(String namespace, String host) {
+        return find(namespace, InstanceIndex.By.HOST, host);
+    }
+
+    @Override
+    public List<KnownInstance> withId(String namespace, String id) {
+        return find(namespace, InstanceIndex.By.ID, id);
+    }
+
+    @Override
+    public List<KnownInstance> withCheck(String namespace, String check) {
+        return find(namespace, InstanceIndex.By.CHECK, check);
+    }
+
+    private List<KnownInstance> find(String namespace, InstanceIndex.By by, String name) {
+        return view.find(namespace, by, name).stream().map(LiveInstance::known).toList();
+    }
+
+    @Override
+    public List<String> spellings(String namespace, String service) {
+        return view.spellings(namespace, service);
+    }
+
+    @Override
+    public NavigableSet<String> names(String namespace) {
+        return view.services(namespace).navigableKeySet();
+    }
+
+    @Override
+    public Set<String> namespaces() {
+        return view.namespaces();
+    }
+
+    @Override
+    public void follow(Changes changes) {
+        view.follow(changes);
+    }
+}

@@ -1,0 +1,77 @@
+package dev.store.server.service.kv;
+
+import dev.store.api.Limits;
+import dev.store.api.error.StoreException;
+import dev.store.raft.Replica;
+import dev.store.server.core.grpc.LeaseGuard;
+import dev.store.server.core.grpc.MemoryUse;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Face;
+import dev.store.server.core.module.Ports;
+import dev.store.server.settings.LimitsSettings;
+import dev.store.server.core.watch.WatchLimits;
+import java.util.List;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Keys, with leases and watches. */
+public final class KeysFace implements Face {
+    /** What a leader needs of the heap for one. */
+    private static final long LEASE_BYTES = 400;
+
+    private volatile @Nullable Replica replica;
+    private volatile @Nullable WatchService watch;
+
+    @Override
+    public void open(Core core, Ports ports) {
+        replica = core.replica();
+        LimitsSettings limits = core.settings().limits();
+        WatchService watches = new WatchService(
+                core.replica().watchHub(),
+                new WatchLimits(
+                        limits.watchesPerStream(), limits.watchesPerMember(), core.gate(), core.quotas()::watch),
+                core.threads().watches());
+        watch = watches;
+        RangeStreams ranges =
+                new RangeStreams(core.reads(), core.headers(), core.threads().timer(), Limits.STREAM_LIFE);
+        ports.grpc()
+                .add(new KvService(core.replica(), core.reads(), core.headers(), ranges))
+                .add(watches)
+                .add(new LeaseService(
+                        core.replica(),
+                        core.reads(),
+                        core.headers(),
+                        new LeaseGuard(core.replica(), core.reads(), core.gate())));
+    }
+
+    @Override
+    public List<MemoryUse> memory() {
+        Replica open = replica;
+        return open == null ? List.of() : List.of(leases(() -> open.leases().size()));
+    }
+
+    static MemoryUse leases(IntSupplier count) {
+        long held;
+        try {
+            held = count.getAsInt() * LEASE_BYTES;
+        } catch (StoreException e) {
+            // A member that is just being added has no state yet.
+            held = 0;
+        }
+        return new MemoryUse("leases", held, Limits.LEASES * LEASE_BYTES);
+    }
+
+    @Override
+    public void cutOff(StoreException cause) {
+        stop();
+    }
+
+    /** What was announced before is written to watches first. */
+    @Override
+    public void stop() {
+        WatchService open = watch;
+        if (open != null) {
+            open.stop();
+        }
+    }
+}

@@ -1,0 +1,185 @@
+package dev.store.server.service.kv;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.CompactRequest;
+import dev.store.api.v1.CompactResponse;
+import dev.store.api.v1.DeleteRequest;
+import dev.store.api.v1.DeleteResponse;
+import dev.store.api.v1.GetRequest;
+import dev.store.api.v1.GetResponse;
+import dev.store.api.v1.KVGrpc;
+import dev.store.api.v1.PutRequest;
+import dev.store.api.v1.PutResponse;
+import dev.store.api.v1.RangeRequest;
+import dev.store.api.v1.RangeResponse;
+import dev.store.api.v1.RangeResult;
+import dev.store.api.v1.TxnRequest;
+import dev.store.api.v1.TxnResponse;
+import dev.store.api.v1.TxnResult;
+import dev.store.raft.Caller;
+import dev.store.raft.Replica;
+import dev.store.raft.access.ConsulKeys;
+import dev.store.raft.access.NameSpan;
+import dev.store.raft.keyspace.KeyRecord;
+import dev.store.raft.keyspace.RequestRights;
+import dev.store.raft.keyspace.Requests;
+import dev.store.raft.keyspace.TxnRequests;
+import dev.store.raft.v1.Command;
+import dev.store.raft.v1.CommandResult;
+import dev.store.raft.v1.Compact;
+import dev.store.server.core.grpc.CallTime;
+import dev.store.server.core.grpc.Headers;
+import dev.store.server.core.grpc.Reads;
+import dev.store.server.core.grpc.Replies;
+import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.grpc.ServiceMethods;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The key-value service: validates, then proposes or reads. */
+public final class KvService implements BindableService {
+    private static final Rule<RangeRequest> RANGE = Rule.read(
+            AccessKind.ACCESS_KIND_KEYS,
+            request -> NameSpan.of(request.getRange().getKeys()));
+
+    private static final Rule<TxnRequest> TXN = new Rule<>(
+            (rights, caller, request) -> {
+                RequestRights.demand(rights, caller.namespace(), request.getTxn());
+                // An empty transaction names no key, but returns the revision.
+                rights.demandAny();
+            },
+            request -> !TxnRequests.writes(request.getTxn()),
+            false);
+
+    private final Replica replica;
+    private final Reads reads;
+    private final Headers headers;
+    private final RangeStreams streams;
+
+    public KvService(Replica replica, Reads reads, Headers headers, RangeStreams streams) {
+        this.replica = replica;
+        this.reads = reads;
+        this.headers = headers;
+        this.streams = streams;
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return new ServiceMethods(KVGrpc.getServiceDescriptor(), Caller.STORE)
+                .answer(
+                        KVGrpc.getGetMethod(),
+                        Rule.read(AccessKind.ACCESS_KIND_KEYS, request -> NameSpan.of(request.getKey())),
+                        this::get)
+                .answer(KVGrpc.getRangeMethod(), RANGE, this::range)
+                .serve(KVGrpc.getStreamRangeMethod(), RANGE, streams::start)
+                .answer(
+                        KVGrpc.getPutMethod(),
+                        Rule.changes((rights, caller, request) ->
+                                RequestRights.demand(rights, caller.namespace(), request.getPut())),
+                        this::put)
+                .answer(
+                        KVGrpc.getDeleteMethod(),
+                        Rule.changes((rights, caller, request) ->
+                                RequestRights.demand(rights, caller.namespace(), request.getDelete())),
+                        this::delete)
+                .answer(KVGrpc.getTxnMethod(), TXN, this::txn)
+                .answer(
+                        KVGrpc.getCompactMethod(),
+                        Rule.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE),
+                        this::compact)
+                .bound();
+    }
+
+    private CompletableFuture<GetResponse> get(Caller caller, GetRequest request) {
+        ByteString key = Requests.key(caller.namespace(), request.getKey());
+        Requests.revision("revision", request.getRevision());
+        return request.getRevision() == 0
+                ? reads.newest(key, request.getRead())
+                        .thenApply(found -> got(found.revision(), found.keyRecord(), request))
+                : reads.brief(
+                        request.getRead(),
+                        view -> got(
+                                view.revision(),
+                                view.get(key, request.getRevision()).orElse(null),
+                                request));
+    }
+
+    private CompletableFuture<RangeResponse> range(Caller caller, RangeRequest request) {
+        Requests.range(request.getRange());
+        return reads.large(request.getRead(), view -> {
+            RangeResult result = view.range(caller.namespace(), request.getRange());
+            return RangeResponse.newBuilder()
+                    .setHeader(headers.at(view.revision()))
+                    .setResult(result)
+                    .build();
+        });
+    }
+
+    private CompletableFuture<PutResponse> put(Caller caller, PutRequest request) {
+        Requests.put(request.getPut());
+        return propose(caller.command().setPut(request.getPut())).thenApply(result -> PutResponse.newBuilder()
+                .setHeader(headers.at(result.getRevision()))
+                .setResult(result.getPut())
+                .build());
+    }
+
+    private CompletableFuture<DeleteResponse> delete(Caller caller, DeleteRequest request) {
+        Requests.delete(request.getDelete());
+        return propose(caller.command().setDelete(request.getDelete())).thenApply(result -> DeleteResponse.newBuilder()
+                .setHeader(headers.at(result.getRevision()))
+                .setResult(result.getDelete())
+                .build());
+    }
+
+    private CompletableFuture<TxnResponse> txn(Caller caller, TxnRequest request) {
+        int maxOperations =
+                caller.via().equals(ConsulKeys.INTERFACE) ? ConsulKeys.TXN_OPERATIONS : Limits.TXN_OPERATIONS;
+        boolean writes = TxnRequests.check(request.getTxn(), maxOperations);
+        if (!writes) {
+            return reads.large(
+                    request.getRead(),
+                    view -> txnResponse(view.revision(), view.readOnlyTxn(caller.namespace(), request.getTxn())));
+        }
+        return propose(caller.command().setTxn(request.getTxn()))
+                .thenApply(result -> txnResponse(result.getRevision(), result.getTxn()));
+    }
+
+    private CompletableFuture<CompactResponse> compact(Caller caller, CompactRequest request) {
+        Requests.compact(request.getRevision());
+        return propose(caller.command().setCompact(Compact.newBuilder().setRevision(request.getRevision())))
+                .thenCompose(result -> compacted(request, result));
+    }
+
+    private CompletableFuture<CompactResponse> compacted(CompactRequest request, CommandResult result) {
+        CompletableFuture<Void> physical = request.getWaitPhysical()
+                ? replica.awaitPhysicalCompaction(request.getRevision())
+                : CompletableFuture.completedFuture(null);
+        return physical.thenApply(done -> CompactResponse.newBuilder()
+                .setHeader(headers.at(result.getRevision()))
+                .build());
+    }
+
+    private CompletableFuture<CommandResult> propose(Command.Builder command) {
+        return replica.propose(command.build(), CallTime.left()).thenApply(Replies::successful);
+    }
+
+    private GetResponse got(long revision, @Nullable KeyRecord found, GetRequest request) {
+        GetResponse.Builder response = GetResponse.newBuilder().setHeader(headers.at(revision));
+        if (found != null) {
+            response.setEntry(found.toKeyValue(request.getKey(), true));
+        }
+        return response.build();
+    }
+
+    private TxnResponse txnResponse(long revision, TxnResult result) {
+        return TxnResponse.newBuilder()
+                .setHeader(headers.at(revision))
+                .setResult(result)
+                .build();
+    }
+}

@@ -1,0 +1,195 @@
+package dev.store.server.service.kv;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.LeaseGrantRequest;
+import dev.store.api.v1.LeaseGrantResponse;
+import dev.store.api.v1.LeaseGrpc;
+import dev.store.api.v1.LeaseInfo;
+import dev.store.api.v1.LeaseKeepAliveRequest;
+import dev.store.api.v1.LeaseKeepAliveResponse;
+import dev.store.api.v1.LeaseKeepAliveResult;
+import dev.store.api.v1.LeaseListRequest;
+import dev.store.api.v1.LeaseListResponse;
+import dev.store.api.v1.LeaseRevokeRequest;
+import dev.store.api.v1.LeaseRevokeResponse;
+import dev.store.api.v1.LeaseTimeToLiveRequest;
+import dev.store.api.v1.LeaseTimeToLiveResponse;
+import dev.store.api.v1.ReadConsistency;
+import dev.store.api.v1.ReadOptions;
+import dev.store.raft.Caller;
+import dev.store.raft.Replica;
+import dev.store.raft.keyspace.Requests;
+import dev.store.raft.v1.Command;
+import dev.store.raft.v1.CommandResult;
+import dev.store.raft.v1.GrantLease;
+import dev.store.raft.v1.RenewedLease;
+import dev.store.raft.v1.RevokeLease;
+import dev.store.raft.v1.TimeToLiveReply;
+import dev.store.server.core.grpc.CallTime;
+import dev.store.server.core.grpc.Headers;
+import dev.store.server.core.grpc.LeaseGuard;
+import dev.store.server.core.grpc.Reads;
+import dev.store.server.core.grpc.Replies;
+import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.core.grpc.ShownLeases;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import java.security.SecureRandom;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** The lease service. */
+public final class LeaseService implements BindableService {
+    /** Each of them may name thousands of leases. */
+    private static final int KEEP_ALIVES_AT_ONCE = 16;
+
+    private static final SecureRandom IDS = new SecureRandom();
+
+    private final Replica replica;
+    private final Reads reads;
+    private final Headers headers;
+    private final LeaseGuard guard;
+
+    public LeaseService(Replica replica, Reads reads, Headers headers, LeaseGuard guard) {
+        this.guard = guard;
+        this.replica = replica;
+        this.reads = reads;
+        this.headers = headers;
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return new ServiceMethods(LeaseGrpc.getServiceDescriptor(), Caller.STORE)
+                .answer(LeaseGrpc.getGrantMethod(), Rule.leases(), this::grant)
+                .answer(LeaseGrpc.getRevokeMethod(), Rule.leases(), this::revoke)
+                .answerInOrder(LeaseGrpc.getKeepAliveMethod(), Rule.leases(), KEEP_ALIVES_AT_ONCE, this::keepAlive)
+                .answer(LeaseGrpc.getTimeToLiveMethod(), Rule.leasesShown(), this::timeToLive)
+                .answer(LeaseGrpc.getListMethod(), Rule.leasesShown(), this::list)
+                .bound();
+    }
+
+    private CompletableFuture<LeaseGrantResponse> grant(Caller caller, LeaseGrantRequest request) {
+        Requests.grant(request.getTtlMs(), request.getLeaseId());
+        GrantLease grant = GrantLease.newBuilder()
+                .setLeaseId(request.getLeaseId() == 0 ? randomId() : request.getLeaseId())
+                .setTtlMs(request.getTtlMs())
+                .build();
+        return propose(caller.command().setGrantLease(grant)).thenApply(result -> LeaseGrantResponse.newBuilder()
+                .setHeader(headers.at(result.getRevision()))
+                .setLeaseId(result.getGrantLease().getLeaseId())
+                .setTtlMs(result.getGrantLease().getTtlMs())
+                .build());
+    }
+
+    private CompletableFuture<LeaseRevokeResponse> revoke(Caller caller, LeaseRevokeRequest request) {
+        Requests.leaseId(request.getLeaseId());
+        RevokeLease revoke =
+                RevokeLease.newBuilder().setLeaseId(request.getLeaseId()).build();
+        return propose(caller.command().setRevokeLease(revoke)).thenApply(result -> LeaseRevokeResponse.newBuilder()
+                .setHeader(headers.at(result.getRevision()))
+                .setDeleted(result.getRevokeLease().getDeleted())
+                .build());
+    }
+
+    private CompletableFuture<LeaseKeepAliveResponse> keepAlive(Caller caller, LeaseKeepAliveRequest request) {
+        Requests.keepAlive(request.getLeaseIdsList());
+        return guard.keepAliveAllowed(
+                        caller, LeaseGrpc.getKeepAliveMethod().getFullMethodName(), request.getLeaseIdsList())
+                .thenApply(renewals -> renewed(request, renewals));
+    }
+
+    private LeaseKeepAliveResponse renewed(LeaseKeepAliveRequest request, LeaseGuard.Renewals renewals) {
+        LeaseKeepAliveResponse.Builder response = LeaseKeepAliveResponse.newBuilder()
+                .setHeader(headers.at(renewals.reply().getRevision()));
+        Iterator<RenewedLease> renewed = renewals.reply().getLeasesList().iterator();
+        for (long id : request.getLeaseIdsList()) {
+            boolean denied = renewals.denied().contains(id);
+            response.addResults(LeaseKeepAliveResult.newBuilder()
+                    .setLeaseId(id)
+                    .setDenied(denied)
+                    .setTtlMs(denied ? 0 : renewed.next().getTtlMs()));
+        }
+        return response.build();
+    }
+
+    private CompletableFuture<LeaseListResponse> list(Caller caller, LeaseListRequest request) {
+        Requests.leaseList(request.getAfterLeaseId(), request.getLimit());
+        int limit = request.getLimit() == 0 ? Limits.PAGE_ENTRIES : request.getLimit();
+        return reads.large(request.getRead(), view -> {
+            List<ShownLeases.Shown> found = ShownLeases.to(caller, replica)
+                    .leases(request.getAfterLeaseId())
+                    .limit(limit + 1L)
+                    .toList();
+            LeaseListResponse.Builder response = LeaseListResponse.newBuilder()
+                    .setHeader(headers.at(view.revision()))
+                    .setMore(found.size() > limit);
+            found.stream().limit(limit).map(LeaseService::info).forEach(response::addLeases);
+            return response.build();
+        });
+    }
+
+    private CompletableFuture<LeaseTimeToLiveResponse> timeToLive(Caller caller, LeaseTimeToLiveRequest request) {
+        Requests.leaseId(request.getLeaseId());
+        return guard.timeToLive(caller, LeaseGrpc.getTimeToLiveMethod().getFullMethodName(), request.getLeaseId())
+                .thenCompose(reply -> timeToLive(caller, request, reply));
+    }
+
+    private CompletableFuture<LeaseTimeToLiveResponse> timeToLive(
+            Caller caller, LeaseTimeToLiveRequest request, TimeToLiveReply reply) {
+        if (!reply.getFound()) {
+            throw new StoreException(
+                    ErrorCode.LEASE_NOT_FOUND,
+                    "lease_id: " + request.getLeaseId() + " (expected: a lease of namespace " + caller.namespace()
+                            + ")");
+        }
+        LeaseTimeToLiveResponse.Builder response = LeaseTimeToLiveResponse.newBuilder()
+                .setHeader(headers.at(reply.getRevision()))
+                .setLeaseId(request.getLeaseId())
+                .setGrantedTtlMs(reply.getGrantedTtlMs())
+                .setRemainingMs(reply.getRemainingMs())
+                .setGrantedAtMs(reply.getGrantedAtMs());
+        if (!request.getKeys()) {
+            return CompletableFuture.completedFuture(response.build());
+        }
+        // The leader answered, but the keys come from this member: it must have applied as much.
+        ReadOptions read = ReadOptions.newBuilder()
+                .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+                .setAtLeastRevision(reply.getRevision())
+                .build();
+        return reads.large(read, view -> response.addAllKeys(keys(caller, request.getLeaseId()))
+                .build());
+    }
+
+    private List<ByteString> keys(Caller caller, long leaseId) {
+        List<ByteString> keys = ShownLeases.to(caller, replica).keys(leaseId);
+        long bytes = keys.stream().mapToLong(ByteString::size).sum();
+        if (bytes > Limits.RESULT_BYTES) {
+            throw new StoreException(
+                    ErrorCode.RESULT_TOO_LARGE,
+                    "keys of the lease: " + bytes + " bytes (expected: at most " + Limits.RESULT_BYTES + ")");
+        }
+        return keys;
+    }
+
+    private CompletableFuture<CommandResult> propose(Command.Builder command) {
+        return replica.propose(command.build(), CallTime.left()).thenApply(Replies::successful);
+    }
+
+    private static LeaseInfo info(ShownLeases.Shown shown) {
+        return LeaseInfo.newBuilder()
+                .setLeaseId(shown.lease().id())
+                .setGrantedTtlMs(shown.lease().ttlMs())
+                .setAttachedKeys(shown.attachedKeys())
+                .build();
+    }
+
+    private static long randomId() {
+        // Positive and never 0; 62 random bits do not collide.
+        return (IDS.nextLong() >>> 2) + 1;
+    }
+}

@@ -1,0 +1,145 @@
+package dev.store.server.service.kv;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.KeyValue;
+import dev.store.api.v1.Range;
+import dev.store.api.v1.RangeChunk;
+import dev.store.api.v1.ResponseHeader;
+import dev.store.raft.keyspace.KeyRange;
+import dev.store.raft.keyspace.KeyRecord;
+import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.keyspace.KeyspaceView.KeyCursor;
+import dev.store.raft.keyspace.ScopedKey;
+import dev.store.server.core.grpc.AnswerStream;
+import dev.store.server.core.grpc.Headers;
+import io.grpc.stub.ServerCallStreamObserver;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** One streamed range: writes chunks as long as the call takes them, from a view that it holds until the end. */
+final class RangeStream extends AnswerStream<RangeChunk> {
+    private static final int CHUNK_BYTES = 256 * 1024;
+    private static final int CHUNK_ENTRIES = 2_000;
+
+    private final Range wanted;
+    private final KeyRange range;
+    private final Headers headers;
+
+    private volatile @Nullable KeyspaceView view;
+    private volatile boolean expired;
+    private volatile @Nullable ScheduledFuture<?> expiry;
+
+    // Only touched by the pump.
+    private @Nullable KeyCursor cursor;
+    private @Nullable ResponseHeader header;
+    private long total;
+
+    RangeStream(
+            ServerCallStreamObserver<RangeChunk> call,
+            Range wanted,
+            KeyRange range,
+            Headers headers,
+            Executor executor) {
+        super(call, executor);
+        this.wanted = wanted;
+        this.range = range;
+        this.headers = headers;
+    }
+
+    /** Takes over the view and starts to write. */
+    void begin(KeyspaceView opened, ScheduledExecutorService timer, Duration life) {
+        expiry = timer.schedule(this::expire, life.toMillis(), TimeUnit.MILLISECONDS);
+        view = opened;
+        wake();
+    }
+
+    private void expire() {
+        expired = true;
+        wake();
+    }
+
+    /** What is being opened for a caller who has gone still comes, and is closed then. */
+    @Override
+    protected boolean mayBeLeft() {
+        return view != null;
+    }
+
+    @Override
+    protected void work() {
+        KeyspaceView opened = view;
+        if (opened == null) {
+            return;
+        }
+        while (!expired && isWritable()) {
+            writeChunk(opened);
+        }
+        if (expired && !ended().isDone()) {
+            throw new StoreException(
+                    ErrorCode.STREAM_EXPIRED,
+                    "streamed range: not taken in time (expected: go on from the last key at revision "
+                            + opened.revision() + ")");
+        }
+    }
+
+    private void writeChunk(KeyspaceView opened) {
+        if (cursor == null) {
+            cursor = opened.scan(range, wanted.getRevision());
+            header = headers.at(wanted.getRevision() == 0 ? opened.revision() : wanted.getRevision());
+        }
+        RangeChunk.Builder chunk = RangeChunk.newBuilder().setHeader(header);
+        int bytes = 0;
+        boolean more = true;
+        while (bytes < CHUNK_BYTES && chunk.getEntriesCount() < CHUNK_ENTRIES) {
+            more = !limitReached() && cursor.next();
+            if (!more) {
+                break;
+            }
+            KeyRecord found = cursor.keyRecord();
+            if (matches(found)) {
+                KeyValue entry = found.toKeyValue(ScopedKey.key(cursor.scopedKey()), !wanted.getKeysOnly());
+                chunk.addEntries(entry);
+                bytes += entry.getSerializedSize();
+                total++;
+            }
+        }
+        if (more) {
+            call().onNext(chunk.build());
+            return;
+        }
+        complete(chunk.setTotal(total).build());
+    }
+
+    private boolean limitReached() {
+        return wanted.getLimit() > 0 && total >= wanted.getLimit();
+    }
+
+    private boolean matches(KeyRecord found) {
+        return within(found.modRevision(), wanted.getMinModRevision(), wanted.getMaxModRevision())
+                && within(found.createRevision(), wanted.getMinCreateRevision(), wanted.getMaxCreateRevision());
+    }
+
+    private static boolean within(long revision, long min, long max) {
+        return revision >= min && (max == 0 || revision <= max);
+    }
+
+    @Override
+    protected void release() {
+        ScheduledFuture<?> timeout = expiry;
+        if (timeout != null) {
+            timeout.cancel(false);
+        }
+        if (cursor != null) {
+            cursor.close();
+            cursor = null;
+        }
+        KeyspaceView opened = view;
+        if (opened != null) {
+            opened.close();
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package dev.store.server.service.kv;
+
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.WatchCreate;
+import dev.store.api.v1.WatchGrpc;
+import dev.store.api.v1.WatchRequest;
+import dev.store.raft.Caller;
+import dev.store.raft.access.Demand;
+import dev.store.raft.access.NameSpan;
+import dev.store.raft.watch.WatchHub;
+import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.watch.WatchBinding;
+import dev.store.server.core.watch.WatchLimits;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import java.util.concurrent.Executor;
+
+/** The watch service. */
+public final class WatchService implements BindableService {
+    /** A stream refuses a watch by itself, as others share it. */
+    private static final Rule<WatchRequest> SEEN = Rule.<WatchRequest>shows((rights, caller, request) -> {
+                if (request.hasCreate()) {
+                    WatchCreate create = request.getCreate();
+                    rights.demand(Demand.read(
+                            AccessKind.ACCESS_KIND_KEYS,
+                            caller.in(create.getNamespace()).namespace(),
+                            NameSpan.of(create.getKeys())));
+                } else {
+                    rights.demandAny();
+                }
+            })
+            .each();
+
+    private final WatchBinding<WatchRequest> binding;
+
+    /**
+     * Makes the service.
+     *
+     * @param limits which watches there may be
+     * @param executor runs the pumps of the streams; each stands in its queue at most once
+     */
+    public WatchService(WatchHub hub, WatchLimits limits, Executor executor) {
+        binding = new WatchBinding<>(
+                WatchGrpc.getServiceDescriptor(),
+                WatchGrpc.getWatchMethod(),
+                Caller.STORE,
+                SEEN,
+                (caller, call, whenEnded) -> new WatchStream(caller, call, hub, limits, executor, whenEnded));
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return binding.definition();
+    }
+
+    /** Ends all streams once what was announced before has been written. */
+    public void stop() {
+        binding.stop();
+    }
+}

@@ -1,0 +1,140 @@
+package dev.store.server.service.locks;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.KeyValue;
+import dev.store.api.v1.LocksGrpc;
+import dev.store.api.v1.ProclaimRequest;
+import dev.store.api.v1.ProclaimResponse;
+import dev.store.api.v1.ReadOptions;
+import dev.store.api.v1.RenewLockRequest;
+import dev.store.api.v1.RenewLockResponse;
+import dev.store.api.v1.TxnResult;
+import dev.store.api.v1.UnlockRequest;
+import dev.store.api.v1.UnlockResponse;
+import dev.store.raft.Caller;
+import dev.store.raft.keyspace.LockGuards;
+import dev.store.raft.keyspace.LockGuards.LockEntry;
+import dev.store.raft.keyspace.LockQueue;
+import dev.store.raft.keyspace.RecordKey;
+import dev.store.raft.keyspace.Requests;
+import dev.store.raft.v1.LockWaiterRecord;
+import dev.store.server.core.records.Maker;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** What the holder of a lock may do with it. */
+final class HoldCalls {
+    private final LockParts parts;
+    private final LockReads reads;
+
+    HoldCalls(LockParts parts, LockReads reads) {
+        this.parts = parts;
+        this.reads = reads;
+    }
+
+    CompletableFuture<UnlockResponse> unlock(Caller caller, UnlockRequest request) {
+        LockId id = LockRequests.id(caller, request.getName());
+        String owner = LockRequests.owner(request.getOwner());
+        Requests.leaseId(request.getLeaseId());
+        ByteString ownerKey = LockAsk.ownerKey(id.name(), request.getLeaseId(), owner);
+        if (request.getToken() != 0) {
+            return unlock(caller, id, ownerKey, LockRequests.token(request.getToken()));
+        }
+        return reads.tokenOf(id, ownerKey)
+                .thenCompose(token -> unlock(
+                        caller,
+                        id,
+                        ownerKey,
+                        token.orElseThrow(() -> LockErrors.noPlace(id.name(), owner, request.getLeaseId()))));
+    }
+
+    private CompletableFuture<UnlockResponse> unlock(Caller caller, LockId id, ByteString ownerKey, long token) {
+        return reads.queueOf(id, token, ownerKey)
+                // Also if there is no such entry: an earlier attempt of the same operation may have taken it out.
+                .thenCompose(queue -> parts.records()
+                        .commit(LockCommands.unlock(caller, id, ownerKey, token, queue.orElse(LockQueue.EXCLUSIVE))))
+                .thenApply(result -> {
+                    TxnResult txn = result.getTxn();
+                    if (!txn.getSucceeded()) {
+                        throw Heads.of(txn, 0).notHeld(id.name(), token);
+                    }
+                    endOwnLease(caller, txn);
+                    return UnlockResponse.newBuilder()
+                            .setHeader(parts.headers().at(result.getRevision()))
+                            .build();
+                });
+    }
+
+    private void endOwnLease(Caller caller, TxnResult unlocked) {
+        for (KeyValue owner : unlocked.getResults(0).getDelete().getPreviousList()) {
+            if (LockOps.owner(owner.getValue()).getOwnLease()) {
+                // Nothing hangs on it any more; if this fails, it ends by itself.
+                var unused = LockCall.endLease(parts, caller, owner.getLeaseId());
+            }
+        }
+    }
+
+    CompletableFuture<RenewLockResponse> renew(Caller caller, RenewLockRequest request) {
+        LockId id = LockRequests.id(caller, request.getName());
+        String owner = LockRequests.owner(request.getOwner());
+        Requests.leaseId(request.getLeaseId());
+        long token = LockRequests.token(request.getToken());
+        return holding(id, token).thenCompose(found -> {
+            LockEntry entry = found.filter(held -> held.keyRecord().leaseId() == request.getLeaseId()
+                            && held.waiter().getOwner().equals(owner))
+                    .orElseThrow(() -> LockGuards.notHeld(id.name(), token, found));
+            return parts.leases()
+                    .keepAlive(
+                            caller,
+                            LocksGrpc.getRenewLockMethod().getFullMethodName(),
+                            entry.keyRecord().leaseId())
+                    .thenApply(reply -> {
+                        long ttlMs = reply.getLeases(0).getTtlMs();
+                        if (ttlMs == 0) {
+                            throw LockGuards.notHeld(id.name(), token, Optional.empty());
+                        }
+                        return RenewLockResponse.newBuilder()
+                                .setHeader(parts.headers().at(reply.getRevision()))
+                                .setTtlMs(ttlMs)
+                                .build();
+                    });
+        });
+    }
+
+    CompletableFuture<ProclaimResponse> proclaim(Caller caller, ProclaimRequest request) {
+        LockId id = LockRequests.id(caller, request.getName());
+        long token = LockRequests.token(request.getToken());
+        LockRequests.value(request.getValue().size());
+        return holding(id, token)
+                // Also if it does not hold: an earlier attempt of the same operation may have taken effect before.
+                .thenCompose(found -> parts.records().commit(proclaim(caller, id, token, found.orElse(null), request)))
+                .thenApply(result -> ProclaimResponse.newBuilder()
+                        .setHeader(parts.headers().at(result.getRevision()))
+                        .build());
+    }
+
+    private static dev.store.raft.v1.Command proclaim(
+            Caller caller, LockId id, long token, @Nullable LockEntry entry, ProclaimRequest request) {
+        LockWaiterRecord.Builder changed = LockWaiterRecord.newBuilder().setValue(request.getValue());
+        LockQueue queue = LockQueue.EXCLUSIVE;
+        if (entry != null) {
+            LockWaiterRecord present = entry.waiter();
+            changed.setOwner(present.getOwner())
+                    .setFromAddress(present.getFromAddress())
+                    .setFromInterface(present.getFromInterface())
+                    .setPrincipal(Maker.noted(Maker.of(entry.keyRecord(), present.getPrincipal(), "", "")
+                            .principal()));
+            queue = LockQueue.of(RecordKey.parts(entry.key(), 2).get(1));
+        }
+        return LockCommands.proclaim(caller, id, token, queue, changed.build());
+    }
+
+    private CompletableFuture<Optional<LockEntry>> holding(LockId id, long token) {
+        return parts.records()
+                .reads()
+                .brief(
+                        ReadOptions.getDefaultInstance(),
+                        view -> LockGuards.holding(view, id.namespace(), id.name(), token));
+    }
+}

@@ -1,0 +1,67 @@
+package dev.store.server.service.locks;
+
+import dev.store.api.error.StoreException;
+import dev.store.server.core.grpc.LeaseGuard;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Face;
+import dev.store.server.core.module.Ports;
+import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.records.RecordView;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Locks and coordination. */
+public final class LockFace implements Face {
+    private final QueueView queues = new QueueView();
+    private final GatherView gatherings = new GatherView();
+    private volatile @Nullable Open open;
+
+    /** The callers of this member who wait or follow something. */
+    private record Open(Waits waits, ObserveStreams observers) {}
+
+    @Override
+    public List<RecordView> views() {
+        return List.of(queues, gatherings);
+    }
+
+    @Override
+    public void open(Core core, Ports ports) {
+        Waits waits = new Waits(core.threads().timer());
+        LockParts parts = new LockParts(
+                core.records(),
+                core.replica(),
+                new LeaseGuard(core.replica(), core.reads(), core.gate()),
+                core.headers(),
+                queues,
+                gatherings,
+                waits);
+        ObserveStreams observers = new ObserveStreams(parts);
+        open = new Open(waits, observers);
+        ports.grpc().add(new LockService(parts, observers, core.quotas()));
+    }
+
+    @Override
+    public void measure(Figures figures) {
+        queues.measure(figures);
+    }
+
+    /** A grant would not be seen here. The places are kept, and found at the next member. */
+    @Override
+    public void cutOff(StoreException cause) {
+        Open callers = open;
+        if (callers != null) {
+            callers.waits.endAll(cause);
+            callers.observers.endAll(cause);
+        }
+    }
+
+    /** What callers wait in stays. */
+    @Override
+    public void stop() {
+        Open callers = open;
+        if (callers != null) {
+            callers.waits.stop();
+            callers.observers.stop();
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package dev.store.server.service.locks;
+
+import dev.store.api.Limits;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.AwaitLatchRequest;
+import dev.store.api.v1.AwaitLatchResponse;
+import dev.store.api.v1.EnterBarrierRequest;
+import dev.store.api.v1.EnterBarrierResponse;
+import dev.store.api.v1.LeaveBarrierRequest;
+import dev.store.api.v1.LeaveBarrierResponse;
+import dev.store.api.v1.LockRequest;
+import dev.store.api.v1.LockResponse;
+import dev.store.api.v1.LocksGrpc;
+import dev.store.api.v1.ObserveLockRequest;
+import dev.store.api.v1.ObserveLockResponse;
+import dev.store.raft.Caller;
+import dev.store.raft.access.NameSpan;
+import dev.store.raft.keyspace.Requests;
+import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.core.quota.Quotas;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCallStreamObserver;
+
+/** The service of locks and coordination: checks requests, and hands them to who answers them. */
+final class LockService implements BindableService {
+    private final LockParts parts;
+    private final ObserveStreams observers;
+    private final Quotas quotas;
+    private final LockReads reads;
+    private final HoldCalls holds;
+    private final LatchCalls latches;
+
+    LockService(LockParts parts, ObserveStreams observers, Quotas quotas) {
+        this.quotas = quotas;
+        this.parts = parts;
+        this.observers = observers;
+        this.reads = new LockReads(parts);
+        this.holds = new HoldCalls(parts, reads);
+        this.latches = new LatchCalls(parts);
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return new ServiceMethods(LocksGrpc.getServiceDescriptor(), Caller.STORE)
+                .serve(
+                        LocksGrpc.getLockMethod(),
+                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        this::lock)
+                .answer(
+                        LocksGrpc.getUnlockMethod(),
+                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        holds::unlock)
+                .answer(
+                        LocksGrpc.getVerifyMethod(),
+                        Rule.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        reads::verify)
+                .answer(
+                        LocksGrpc.getRenewLockMethod(),
+                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        holds::renew)
+                .answer(
+                        LocksGrpc.getProclaimMethod(),
+                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        holds::proclaim)
+                .serve(
+                        LocksGrpc.getObserveLockMethod(),
+                        Rule.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        this::observe)
+                .answer(
+                        LocksGrpc.getDescribeLockMethod(),
+                        Rule.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        reads::describe)
+                .answer(
+                        LocksGrpc.getListLocksMethod(),
+                        Rule.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.prefix(request.getPrefixBytes())),
+                        reads::list)
+                .serve(
+                        LocksGrpc.getEnterBarrierMethod(),
+                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        this::enterBarrier)
+                .serve(
+                        LocksGrpc.getLeaveBarrierMethod(),
+                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        this::leaveBarrier)
+                .answer(
+                        LocksGrpc.getCreateLatchMethod(),
+                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        latches::create)
+                .answer(
+                        LocksGrpc.getCountDownMethod(),
+                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        latches::countDown)
+                .serve(
+                        LocksGrpc.getAwaitLatchMethod(),
+                        Rule.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        this::awaitLatch)
+                .answer(
+                        LocksGrpc.getDeleteLatchMethod(),
+                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        latches::delete)
+                .bound();
+    }
+
+    private void lock(Caller caller, LockRequest request, ServerCallStreamObserver<LockResponse> call) {
+        new LockCall(LockRequests.lock(caller, request), parts, call).start();
+    }
+
+    private void observe(
+            Caller caller, ObserveLockRequest request, ServerCallStreamObserver<ObserveLockResponse> call) {
+        quotas.countCallAsWatch(caller.namespace());
+        observers.open(LockRequests.id(caller, request.getName()), call);
+    }
+
+    private void enterBarrier(
+            Caller caller, EnterBarrierRequest request, ServerCallStreamObserver<EnterBarrierResponse> call) {
+        LockId id = LockRequests.id(caller, request.getName());
+        BarrierCommands.Party party = party(caller, id, request.getOwner(), request.getLeaseId(), request.getParties());
+        new EnterBarrierCall(party, LockRequests.waitMs(request.getWaitMs()), parts, call).start();
+    }
+
+    private void leaveBarrier(
+            Caller caller, LeaveBarrierRequest request, ServerCallStreamObserver<LeaveBarrierResponse> call) {
+        LockId id = LockRequests.id(caller, request.getName());
+        BarrierCommands.Party party = party(caller, id, request.getOwner(), request.getLeaseId(), request.getParties());
+        new LeaveBarrierCall(party, LockRequests.waitMs(request.getWaitMs()), parts, call).start();
+    }
+
+    private static BarrierCommands.Party party(Caller caller, LockId id, String owner, long leaseId, int parties) {
+        LockRequests.owner(owner);
+        Requests.leaseId(leaseId);
+        LockRequests.between("parties", parties, 1, Limits.BARRIER_PARTIES);
+        return new BarrierCommands.Party(caller, id, owner, leaseId, parties, LockRequests.randomCall());
+    }
+
+    private void awaitLatch(
+            Caller caller, AwaitLatchRequest request, ServerCallStreamObserver<AwaitLatchResponse> call) {
+        LockId id = LockRequests.id(caller, request.getName());
+        new AwaitLatchCall(id, LockRequests.waitMs(request.getWaitMs()), parts, call).start();
+    }
+}

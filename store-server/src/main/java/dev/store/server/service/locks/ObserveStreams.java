@@ -1,0 +1,60 @@
+package dev.store.server.service.locks;
+
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.ObserveLockResponse;
+import dev.store.api.v1.ReadOptions;
+import io.grpc.stub.ServerCallStreamObserver;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The callers who follow holders of locks. */
+final class ObserveStreams {
+    private final LockParts parts;
+    private final Map<ObserveStream, LockId> open = new ConcurrentHashMap<>();
+    private volatile boolean stopped;
+
+    ObserveStreams(LockParts parts) {
+        this.parts = parts;
+    }
+
+    void open(LockId id, ServerCallStreamObserver<ObserveLockResponse> call) {
+        ObserveStream stream = new ObserveStream(parts.headers(), call);
+        call.setOnReadyHandler(stream::onReady);
+        call.setOnCancelHandler(() -> {
+            stream.end(null);
+            open.remove(stream);
+            parts.queues().unobserve(id, stream);
+        });
+        open.put(stream, id);
+        // What is told first is at least as new as the call.
+        var unused = parts.records().fresh(ReadOptions.getDefaultInstance()).whenComplete((revision, failure) -> {
+            if (failure != null) {
+                open.remove(stream);
+                stream.end(GrpcErrors.toGrpc(failure));
+                return;
+            }
+            parts.queues().observe(id, stream);
+            if (call.isCancelled() || !open.containsKey(stream)) {
+                parts.queues().unobserve(id, stream);
+            }
+        });
+        if (stopped) {
+            stop();
+        }
+    }
+
+    void stop() {
+        stopped = true;
+        endAll(Waits.stopping());
+    }
+
+    /** Ends all streams of this moment. */
+    void endAll(StoreException cause) {
+        open.forEach((stream, id) -> {
+            open.remove(stream);
+            parts.queues().unobserve(id, stream);
+            stream.end(GrpcErrors.toGrpc(cause));
+        });
+    }
+}

@@ -1,0 +1,127 @@
+package dev.store.server.service.maintenance;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.AddLearnerRequest;
+import dev.store.api.v1.ClusterGrpc;
+import dev.store.api.v1.MemberChangeResponse;
+import dev.store.api.v1.MembersRequest;
+import dev.store.api.v1.MembersResponse;
+import dev.store.api.v1.PromoteRequest;
+import dev.store.api.v1.RemoveRequest;
+import dev.store.api.v1.TransferLeadershipRequest;
+import dev.store.api.v1.TransferLeadershipResponse;
+import dev.store.raft.Caller;
+import dev.store.raft.Replica;
+import dev.store.raft.keyspace.Requests;
+import dev.store.raft.v1.AddLearnerChange;
+import dev.store.raft.v1.MembershipChange;
+import dev.store.server.core.grpc.CallTime;
+import dev.store.server.core.grpc.Headers;
+import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.settings.Endpoint;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import java.util.concurrent.CompletableFuture;
+
+/** The cluster service: who the members are, and how that changes. */
+public final class ClusterService implements BindableService {
+    private final Replica replica;
+    private final MemberSurvey survey;
+    private final Headers headers;
+
+    public ClusterService(Replica replica, MemberSurvey survey, Headers headers) {
+        this.replica = replica;
+        this.survey = survey;
+        this.headers = headers;
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return new ServiceMethods(ClusterGrpc.getServiceDescriptor(), Caller.STORE)
+                .answer(ClusterGrpc.getMembersMethod(), Rule.known(), this::members)
+                .answer(
+                        ClusterGrpc.getAddLearnerMethod(),
+                        Rule.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE),
+                        this::addLearner)
+                .answer(
+                        ClusterGrpc.getPromoteMethod(),
+                        Rule.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE),
+                        this::promote)
+                .answer(
+                        ClusterGrpc.getRemoveMethod(),
+                        Rule.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE),
+                        this::remove)
+                .answer(
+                        ClusterGrpc.getTransferLeadershipMethod(),
+                        Rule.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE),
+                        this::transferLeadership)
+                .bound();
+    }
+
+    private CompletableFuture<MembersResponse> members(Caller caller, MembersRequest request) {
+        return survey.members().thenApply(members -> MembersResponse.newBuilder()
+                .setHeader(headers.now())
+                .addAllMembers(members)
+                .build());
+    }
+
+    private CompletableFuture<MemberChangeResponse> addLearner(Caller caller, AddLearnerRequest request) {
+        Requests.name("name", request.getName());
+        endpoint("client_endpoint", request.getClientEndpoint());
+        endpoint("raft_endpoint", request.getRaftEndpoint());
+        return change(
+                caller,
+                MembershipChange.newBuilder()
+                        .setAddLearner(AddLearnerChange.newBuilder()
+                                .setName(request.getName())
+                                .setClientEndpoint(request.getClientEndpoint())
+                                .setRaftEndpoint(request.getRaftEndpoint())));
+    }
+
+    private CompletableFuture<MemberChangeResponse> promote(Caller caller, PromoteRequest request) {
+        Requests.name("name", request.getName());
+        return change(caller, MembershipChange.newBuilder().setPromote(request.getName()));
+    }
+
+    private CompletableFuture<MemberChangeResponse> remove(Caller caller, RemoveRequest request) {
+        Requests.name("name", request.getName());
+        return change(caller, MembershipChange.newBuilder().setRemove(request.getName()));
+    }
+
+    private CompletableFuture<TransferLeadershipResponse> transferLeadership(
+            Caller caller, TransferLeadershipRequest request) {
+        if (!request.getName().isEmpty()) {
+            Requests.name("name", request.getName());
+        }
+        return replica.transferLeadership(caller.asker(), request.getName(), CallTime.left())
+                .thenApply(leader -> TransferLeadershipResponse.newBuilder()
+                        .setHeader(headers.now())
+                        .setLeader(leader)
+                        .build());
+    }
+
+    private CompletableFuture<MemberChangeResponse> change(Caller caller, MembershipChange.Builder change) {
+        return replica.changeMembership(change.setAsker(caller.asker()).build(), CallTime.left())
+                .thenCompose(done -> survey.members())
+                .thenApply(members -> MemberChangeResponse.newBuilder()
+                        .setHeader(headers.now())
+                        .addAllMembers(members)
+                        .build());
+    }
+
+    private static void endpoint(String field, String text) {
+        try {
+            Endpoint endpoint = Endpoint.parse(text);
+            if (endpoint.port() == 0 || endpoint.isWildcard()) {
+                throw new IllegalArgumentException("an address that others can connect to");
+            }
+        } catch (IllegalArgumentException e) {
+            throw new StoreException(
+                    ErrorCode.INVALID_ARGUMENT, field + ": \"" + text + "\" (expected: " + e.getMessage() + ")");
+        }
+    }
+}

@@ -1,0 +1,17 @@
+package dev.store.server.service.maintenance;
+
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Face;
+import dev.store.server.core.module.Ports;
+
+/** The members of the cluster, and what operators ask of one. */
+public final class MaintenanceFace implements Face {
+    @Override
+    public void open(Core core, Ports ports) {
+        MemberSurvey survey = new MemberSurvey(core.replica(), core.members(), core.figures());
+        ports.grpc()
+                .add(new ClusterService(core.replica(), survey, core.headers()))
+                .add(new MaintenanceService(
+                        core.replica(), core.reads(), core.headers(), core.figures(), core.snapshots()));
+    }
+}

@@ -1,0 +1,88 @@
+package dev.store.server.service.maintenance;
+
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.HashRequest;
+import dev.store.api.v1.HashResponse;
+import dev.store.api.v1.MaintenanceGrpc;
+import dev.store.api.v1.ReadConsistency;
+import dev.store.api.v1.ReadOptions;
+import dev.store.api.v1.SnapshotChunk;
+import dev.store.api.v1.SnapshotRequest;
+import dev.store.api.v1.StatusRequest;
+import dev.store.api.v1.StatusResponse;
+import dev.store.raft.Caller;
+import dev.store.raft.Replica;
+import dev.store.raft.keyspace.KeyspaceView.ContentHash;
+import dev.store.raft.keyspace.Requests;
+import dev.store.server.core.grpc.Headers;
+import dev.store.server.core.grpc.NodeFigures;
+import dev.store.server.core.grpc.Reads;
+import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.core.snapshot.SnapshotStreams;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCallStreamObserver;
+import java.util.concurrent.CompletableFuture;
+
+/** The maintenance service. */
+public final class MaintenanceService implements BindableService {
+    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
+            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+            .build();
+
+    private final Replica replica;
+    private final Reads reads;
+    private final Headers headers;
+    private final NodeFigures figures;
+    private final SnapshotStreams snapshots;
+
+    public MaintenanceService(
+            Replica replica, Reads reads, Headers headers, NodeFigures figures, SnapshotStreams snapshots) {
+        this.replica = replica;
+        this.reads = reads;
+        this.headers = headers;
+        this.figures = figures;
+        this.snapshots = snapshots;
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return new ServiceMethods(MaintenanceGrpc.getServiceDescriptor(), Caller.STORE)
+                .answer(MaintenanceGrpc.getStatusMethod(), Rule.known(), this::status)
+                .answer(
+                        MaintenanceGrpc.getHashMethod(),
+                        Rule.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_READ),
+                        this::hash)
+                .serve(
+                        MaintenanceGrpc.getSnapshotMethod(),
+                        Rule.<SnapshotRequest>of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE)
+                                .shown(),
+                        this::snapshot)
+                .bound();
+    }
+
+    private CompletableFuture<StatusResponse> status(Caller caller, StatusRequest request) {
+        return replica.localCalls().status().thenApply(figures::complete);
+    }
+
+    private CompletableFuture<HashResponse> hash(Caller caller, HashRequest request) {
+        Requests.revision("revision", request.getRevision());
+        return reads.large(LOCAL, view -> {
+            ContentHash hash = view.hash(request.getRevision());
+            long revision = request.getRevision() == 0 ? view.revision() : request.getRevision();
+            return HashResponse.newBuilder()
+                    .setHeader(headers.at(view.revision()))
+                    .setHash(hash.hash())
+                    .setEntries(hash.entries())
+                    .setHashRevision(revision)
+                    .setCompactRevision(view.compactRevision())
+                    .build();
+        });
+    }
+
+    private void snapshot(Caller caller, SnapshotRequest request, ServerCallStreamObserver<SnapshotChunk> call) {
+        snapshots.start(call, request);
+    }
+}

@@ -1,0 +1,137 @@
+package dev.store.server.service.maintenance.compaction;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.MemberRole;
+import dev.store.raft.Caller;
+import dev.store.raft.Replica;
+import dev.store.raft.ReplicaInfo;
+import dev.store.raft.keyspace.History;
+import dev.store.raft.keyspace.KeyRange;
+import dev.store.raft.v1.Command;
+import dev.store.raft.v1.Compact;
+import dev.store.server.settings.HistorySettings;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Forgets old history as configured. Only the leader proposes, through the log, so that all members forget at the same
+ * point.
+ *
+ * <p>What was forgotten cannot be brought back, so a wall clock that is ahead must not make history old: it is believed only
+ * as far as {@link CreditedTime} bears it out. Nor must one that was ahead once keep history from growing old until the real
+ * time has caught up: what was current as long ago by {@link Sightings} is old too.
+ */
+public final class AutoCompaction {
+    private static final Logger LOG = LoggerFactory.getLogger(AutoCompaction.class);
+
+    /** Clocks of members may differ by some seconds; more than this is a fault of one of them. */
+    private static final Duration AHEAD = Duration.ofMinutes(1);
+
+    private static final KeyRange EVERYTHING =
+            new KeyRange(ByteString.EMPTY, ByteString.copyFrom(new byte[] {(byte) 0xff}));
+
+    private final Replica replica;
+    private final LongSupplier nanoTime;
+    private final LongSupplier wallTimeMs;
+    private final RetentionPlan plan;
+    private final Sightings sightings;
+    private final CreditedTime credited = new CreditedTime();
+    private volatile long proposed;
+    /** Whether it was told that the newest revision comes from the future; only the thread that looks uses it. */
+    private boolean aheadTold;
+
+    /**
+     * Makes the job; {@link #run} does it.
+     *
+     * @param nanoTime monotonic time
+     * @param wallTimeMs ms since 1970
+     */
+    public AutoCompaction(Replica replica, HistorySettings settings, LongSupplier nanoTime, LongSupplier wallTimeMs) {
+        this.replica = replica;
+        this.nanoTime = nanoTime;
+        this.wallTimeMs = wallTimeMs;
+        this.plan = new RetentionPlan(settings.keepTime(), settings.keepRevisions());
+        this.sightings = new Sightings(settings.keepTime());
+    }
+
+    /** One look; to be called at the configured interval by one thread. */
+    public void run() {
+        ReplicaInfo info = replica.info();
+        boolean leads = info.role() == MemberRole.MEMBER_ROLE_LEADER;
+        long target;
+        try {
+            // Also while another one leads: this member may be the next.
+            History history = replica.history();
+            long nanos = nanoTime.getAsLong();
+            long newestMs = newestMs(history);
+            long seenOld = sightings.look(history.currentRevision(), nanos);
+            long creditedMs = credited.look(newestMs, leads, nanos);
+            tellIfAhead(info, newestMs);
+            if (!leads) {
+                return;
+            }
+            target = plan.target(history, Math.min(wallTimeMs.getAsLong(), creditedMs), seenOld);
+        } catch (StoreException e) {
+            LOG.debug("history not looked at: member={} reason=\"{}\"", info.name(), e.getMessage());
+            return;
+        }
+        if (target > proposed) {
+            propose(info, target);
+        }
+    }
+
+    private static long newestMs(History history) {
+        long newest = history.currentRevision();
+        return history.read(newest, newest, EVERYTHING, 1, false).revisions().stream()
+                .mapToLong(revision -> revision.events().get(0).atMs())
+                .findFirst()
+                .orElse(0);
+    }
+
+    /** Members whose clocks are right tell of one that is not, as times only look odd to who compares them. */
+    private void tellIfAhead(ReplicaInfo info, long newestMs) {
+        long aheadMs = newestMs - wallTimeMs.getAsLong();
+        boolean ahead = aheadMs > AHEAD.toMillis();
+        if (ahead && !aheadTold) {
+            LOG.warn(
+                    "the newest revision has a time that is to come: member={} revision={} ahead={}s; the clock of this"
+                            + " member or of one that led is wrong (times stay as they are until the clocks have caught up)",
+                    info.name(),
+                    info.revision(),
+                    TimeUnit.MILLISECONDS.toSeconds(aheadMs));
+        }
+        aheadTold = ahead;
+    }
+
+    private void propose(ReplicaInfo info, long target) {
+        proposed = target;
+        Command command = Caller.job("compaction")
+                .command()
+                .setCompact(Compact.newBuilder().setRevision(target))
+                .build();
+        var unused = replica.propose(command).whenComplete((result, failure) -> {
+            if (failure != null) {
+                proposed = 0;
+                LOG.warn(
+                        "history not compacted: member={} term={} revision={} reason=\"{}\"",
+                        info.name(),
+                        info.term(),
+                        target,
+                        GrpcErrors.fromGrpc(failure).getMessage());
+            } else if (result.hasFailure()) {
+                LOG.debug(
+                        "history already compacted: member={} revision={} reason=\"{}\"",
+                        info.name(),
+                        target,
+                        result.getFailure().getMessage());
+            } else {
+                LOG.info("history compacted: member={} term={} revision={}", info.name(), info.term(), target);
+            }
+        });
+    }
+}

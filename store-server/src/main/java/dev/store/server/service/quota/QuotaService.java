@@ -1,0 +1,123 @@
+package dev.store.server.service.quota;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.ListQuotasRequest;
+import dev.store.api.v1.ListQuotasResponse;
+import dev.store.api.v1.Quota;
+import dev.store.api.v1.QuotasGrpc;
+import dev.store.api.v1.ReadOptions;
+import dev.store.api.v1.SetQuotaRequest;
+import dev.store.api.v1.SetQuotaResponse;
+import dev.store.raft.Caller;
+import dev.store.raft.access.Demand;
+import dev.store.raft.access.Rights;
+import dev.store.raft.keyspace.RecordKey;
+import dev.store.raft.keyspace.RecordKind;
+import dev.store.raft.keyspace.ScopedKey;
+import dev.store.raft.v1.QuotaRecord;
+import dev.store.server.core.grpc.BulkReads;
+import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.grpc.Headers;
+import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.quota.Uses;
+import dev.store.server.core.records.RecordCommand;
+import dev.store.server.core.records.Records;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/** The service of limits. They are records of the namespace {@code default}, whichever they are for. */
+final class QuotaService implements BindableService {
+    private static final Demand ALL = Demand.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
+    private static final List<AccessKind> DATA = List.of(
+            AccessKind.ACCESS_KIND_KEYS,
+            AccessKind.ACCESS_KIND_SERVICES,
+            AccessKind.ACCESS_KIND_CONFIGURATION,
+            AccessKind.ACCESS_KIND_LOCKS);
+    private static final List<AccessAction> ACTIONS = List.of(
+            AccessAction.ACCESS_ACTION_READ, AccessAction.ACCESS_ACTION_WRITE, AccessAction.ACCESS_ACTION_MANAGE);
+
+    private final Gate gate;
+    private final Records records;
+    private final BulkReads reads;
+    private final Headers headers;
+    private final Uses uses;
+
+    QuotaService(Core core) {
+        gate = core.gate();
+        records = core.records();
+        reads = new BulkReads(core.reads());
+        headers = core.headers();
+        uses = new Uses(core.quotas());
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return new ServiceMethods(QuotasGrpc.getServiceDescriptor(), Caller.STORE)
+                .answer(
+                        QuotasGrpc.getSetQuotaMethod(),
+                        Rule.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_WRITE),
+                        this::set)
+                .answer(QuotasGrpc.getListQuotasMethod(), Rule.shows(QuotaService::check), this::list)
+                .bound();
+    }
+
+    private CompletableFuture<SetQuotaResponse> set(Caller caller, SetQuotaRequest request) {
+        Quota quota = request.getQuota();
+        notNegative("keys", quota.getKeys());
+        notNegative("bytes", quota.getBytes());
+        notNegative("leases", quota.getLeases());
+        notNegative("watches", quota.getWatches());
+        notNegative("changes_per_second", quota.getChangesPerSecond());
+        ByteString key = RecordKey.of(RecordKind.QUOTA, caller.namespace());
+        RecordCommand command = RecordCommand.by(caller.in(ScopedKey.DEFAULT_NAMESPACE));
+        return records.commitAndShow((quota.equals(Quota.getDefaultInstance())
+                                ? command.delete(key)
+                                : command.put(
+                                        key,
+                                        QuotaRecord.newBuilder().setQuota(quota).build()))
+                        .build())
+                .thenApply(result -> SetQuotaResponse.newBuilder()
+                        .setHeader(headers.at(result.getRevision()))
+                        .build());
+    }
+
+    private static void notNegative(String what, long limit) {
+        if (limit < 0) {
+            throw new StoreException(ErrorCode.INVALID_ARGUMENT, what + ": " + limit + " (expected: at least 0)");
+        }
+    }
+
+    private static void check(Rights rights, Caller caller, ListQuotasRequest request) {
+        if (request.getNamespace().isEmpty() || maySee(rights, caller.namespace())) {
+            rights.demandAny();
+        } else {
+            rights.demand(ALL);
+        }
+    }
+
+    /** A team sees the quota and usage of each namespace in which it has a permission. */
+    private static boolean maySee(Rights rights, String namespace) {
+        return rights.allows(ALL)
+                || DATA.stream().anyMatch(kind -> ACTIONS.stream()
+                        .anyMatch(action -> rights.allowsSome(action, kind, namespace)));
+    }
+
+    private CompletableFuture<ListQuotasResponse> list(Caller caller, ListQuotasRequest request) {
+        Predicate<String> wanted =
+                namespace -> (request.getNamespace().isEmpty() || namespace.equals(request.getNamespace()))
+                        && maySee(gate.rights(caller), namespace);
+        return reads.read(ReadOptions.getDefaultInstance(), view -> ListQuotasResponse.newBuilder()
+                .setHeader(headers.at(view.revision()))
+                .addAllNamespaces(uses.list(view, request.getAll(), wanted))
+                .build());
+    }
+}

@@ -1,0 +1,24 @@
+package dev.store.server.service.quota;
+
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Face;
+import dev.store.server.core.module.Ports;
+import dev.store.server.core.quota.QuotaView;
+import dev.store.server.core.records.RecordView;
+import java.util.List;
+
+/** How much namespaces may have. */
+public final class TenantFace implements Face {
+    private final QuotaView view = new QuotaView();
+
+    @Override
+    public List<RecordView> views() {
+        return List.of(view);
+    }
+
+    @Override
+    public void open(Core core, Ports ports) {
+        view.tell(core.quotas());
+        ports.grpc().add(new QuotaService(core));
+    }
+}

@@ -1,0 +1,157 @@
+package dev.store.server.service.traffic;
+
+import dev.store.api.traffic.NearestZone;
+import dev.store.api.traffic.RouteMatching;
+import dev.store.api.traffic.TrafficShares;
+import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceState;
+import dev.store.api.v1.TrafficDestination;
+import dev.store.api.v1.TrafficPolicy;
+import dev.store.api.v1.TrafficSubset;
+import dev.store.api.v1.TrafficTarget;
+import dev.store.server.core.records.HostAddress;
+import dev.store.server.core.records.KnownService;
+import dev.store.server.core.traffic.FlatRoute;
+import dev.store.server.core.traffic.ResolvedPolicy;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The instances that targets of a policy lead to now. */
+final class Destinations {
+    /** Past these nobody reads on. */
+    private static final int SHOWN = 100;
+
+    /**
+     * What a caller may see of a service.
+     *
+     * @param service null if it is not registered
+     * @param hidden whether he may not see whether it is
+     */
+    record Seen(@Nullable KnownService service, boolean hidden) {
+        static final Seen HIDDEN = new Seen(null, true);
+
+        static Seen of(@Nullable KnownService service) {
+            return new Seen(service, false);
+        }
+    }
+
+    private final ResolvedPolicy resolved;
+    private final TrafficPolicy policy;
+    private static final String FAIL = ": calls to it fail";
+
+    private final String zone;
+    private final Function<String, Seen> services;
+
+    /** @param zone of the caller; empty if it is not known */
+    Destinations(ResolvedPolicy resolved, TrafficPolicy policy, String zone, Function<String, Seen> services) {
+        this.resolved = resolved;
+        this.policy = policy;
+        this.zone = zone;
+        this.services = services;
+    }
+
+    static String name(String service, String subset) {
+        return subset.isEmpty() ? service : service.isEmpty() ? "subset " + subset : service + " subset " + subset;
+    }
+
+    /** Where a target of a {@link FlatRoute} leads, with notes on what is odd about that. */
+    TrafficDestination of(TrafficTarget target, Set<String> notes) {
+        String name = target.getService();
+        String subset = FlatRoute.subsetName(target.getSubset());
+        int weight = target.getWeight();
+        TrafficDestination.Builder destination = TrafficDestination.newBuilder()
+                .setService(name)
+                .setSubset(subset)
+                .setWeight((int) Math.round((double) weight * TrafficShares.WHOLE / FlatRoute.TOTAL_WEIGHT));
+        Seen seen = services.apply(name);
+        KnownService service = seen.service();
+        if (seen.hidden()) {
+            notes.add("the instances of " + name + " are not shown: that takes the right to read the service");
+            return destination.build();
+        }
+        if (service == null || service.instances().isEmpty()) {
+            notes.add("service " + name + " has no instances" + (weight > 0 ? FAIL : ""));
+            return destination.build();
+        }
+        List<InstanceState> serving = serving(service, target.getSubset());
+        if (serving.isEmpty()) {
+            notes.add("no instance of " + name(name, subset) + " gets calls" + (weight > 0 ? FAIL : ""));
+        }
+        if (service.isProtected()) {
+            notes.add("too many instances of " + name + " are ill: all of them get calls until some are well again");
+        }
+        serving.stream()
+                .map(InstanceState::getInstance)
+                .filter(instance -> !HostAddress.isUsable(instance.getAddress()))
+                .limit(SHOWN)
+                .forEach(instance -> notes.add(shown(instance)
+                        + " gets no calls from proxies: its address is neither a host name nor an IP address"));
+        List<InstanceState> near = near(service, serving);
+        near.stream().limit(SHOWN).forEach(one -> destination.addInstances(shown(one.getInstance())));
+        if (near.size() > SHOWN) {
+            notes.add(name(name, subset) + " has " + near.size() + " instances, of which " + SHOWN + " are shown");
+        }
+        if (near.size() < serving.size()) {
+            notes.add("of " + name(name, subset) + " only the " + near.size() + " of " + serving.size()
+                    + " instances in zone " + near.get(0).getInstance().getZone() + " get calls");
+        }
+        return destination.build();
+    }
+
+    private List<InstanceState> serving(KnownService service, String subset) {
+        Optional<TrafficSubset> wanted = TrafficShares.subset(
+                resolved.followed().getOrDefault(FlatRoute.subsetDefiner(subset), policy),
+                FlatRoute.subsetName(subset));
+        return wanted.isEmpty()
+                ? service.servingAnyone()
+                : service.serving().stream()
+                        .filter(one -> TrafficShares.isIn(
+                                wanted.get(),
+                                one.getInstance().getVersion(),
+                                one.getInstance().getTagsList(),
+                                one.getInstance().getMetadataMap()))
+                        .toList();
+    }
+
+    private List<InstanceState> near(KnownService service, List<InstanceState> serving) {
+        return service.policy().getNoZonePreference()
+                ? serving
+                : NearestZone.of(
+                        serving,
+                        one -> one.getInstance().getZone(),
+                        one -> one.getStatus() != HealthStatus.HEALTH_STATUS_CRITICAL,
+                        zone,
+                        policy.getFailoverZonesList(),
+                        service.policy().getZoneMinHealthy());
+    }
+
+    private static String shown(Instance instance) {
+        String port =
+                instance.getPortsCount() == 0 ? "" : ":" + instance.getPorts(0).getNumber();
+        String address =
+                instance.getAddress().indexOf(':') < 0 ? instance.getAddress() : "[" + instance.getAddress() + "]";
+        return instance.getNode() + "/" + instance.getId() + " at " + address + port;
+    }
+
+    /** Notes on all targets of the policy, whatever calls they are for. */
+    void notesOfAll(Set<String> notes) {
+        Set<String> explicit = IntStream.range(0, policy.getRoutesCount())
+                .filter(i -> policy.getRoutes(i).getTargetsCount() > 0)
+                .mapToObj(i -> RouteMatching.label(policy.getRoutes(i), i))
+                .collect(Collectors.toSet());
+        resolved.routes().stream()
+                .filter(route -> explicit.contains(route.action().getName()))
+                .flatMap(route -> route.action().getTargetsList().stream())
+                .distinct()
+                .forEach(target -> {
+                    var unused = of(target, notes);
+                });
+        notes.removeIf(note -> notes.contains(note + FAIL));
+    }
+}

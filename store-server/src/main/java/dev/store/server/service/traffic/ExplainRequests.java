@@ -1,0 +1,52 @@
+package dev.store.server.service.traffic;
+
+import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.text.PrintableText;
+import dev.store.api.v1.TrafficExplainRequest;
+import java.util.Map;
+
+/** Bounds of what is asked about a call. */
+final class ExplainRequests {
+    private static final int TEXT_CHARACTERS = 8 * 1024;
+
+    private ExplainRequests() {}
+
+    static void check(TrafficExplainRequest request) {
+        String path = request.getPath();
+        if (!path.isEmpty() && !path.startsWith("/")) {
+            throw invalid("path", path, "/ first, as in /pay?id=7 or /shop.Payments/Pay");
+        }
+        text("path", path);
+        text("host", request.getHost());
+        text("method", request.getMethod());
+        text("zone", request.getZone());
+        request.getHeadersMap().forEach((name, value) -> {
+            text("headers", name);
+            text("headers." + name, value);
+        });
+        if (request.getPolicy().length() > Limits.CONFIG_CONTENT_BYTES) {
+            throw new StoreException(
+                    ErrorCode.TOO_LARGE,
+                    "policy: " + request.getPolicy().length() + " characters (expected: at most "
+                            + Limits.CONFIG_CONTENT_BYTES + ")");
+        }
+    }
+
+    private static void text(String field, String text) {
+        if (text.length() > TEXT_CHARACTERS) {
+            throw new StoreException(
+                    ErrorCode.TOO_LARGE,
+                    field + ": " + text.length() + " characters (expected: at most " + TEXT_CHARACTERS + ")");
+        }
+    }
+
+    static StoreException invalid(String field, String value, String expected) {
+        return new StoreException(
+                ErrorCode.INVALID_ARGUMENT,
+                field + ": " + PrintableText.of(value) + " (expected: " + expected + ")",
+                Map.of("field", field),
+                null);
+    }
+}

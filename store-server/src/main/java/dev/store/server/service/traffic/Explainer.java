@@ -1,0 +1,247 @@
+package dev.store.server.service.traffic;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.traffic.RouteMatching;
+import dev.store.api.traffic.TrafficCall;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.ConfigType;
+import dev.store.api.v1.Encryption;
+import dev.store.api.v1.TrafficExplainRequest;
+import dev.store.api.v1.TrafficExplainResponse;
+import dev.store.api.v1.TrafficGrpc;
+import dev.store.api.v1.TrafficPolicy;
+import dev.store.api.v1.TrafficRoute;
+import dev.store.api.v1.TrafficRules;
+import dev.store.api.v1.TrafficStep;
+import dev.store.api.v1.TrafficVersion;
+import dev.store.raft.Caller;
+import dev.store.raft.access.Demand;
+import dev.store.raft.access.NameSpan;
+import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.grpc.ReadFilter;
+import dev.store.server.core.canary.Instance;
+import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.traffic.FlatRoute;
+import dev.store.server.core.traffic.GrayPolicy;
+import dev.store.server.core.traffic.HostTable;
+import dev.store.server.core.traffic.PolicyNotes;
+import dev.store.server.core.traffic.PolicyRule;
+import dev.store.server.core.traffic.ResolvedPolicy;
+import dev.store.server.core.traffic.TrafficPolicies;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Says where a call would go, and why. */
+final class Explainer {
+    private final PolicyRule rule;
+    private final TrafficPolicies policies;
+    private final KnownServices services;
+    private final Gate gate;
+
+    /** @param gate decides which services the caller may read */
+    Explainer(PolicyRule rule, TrafficPolicies policies, KnownServices services, Gate gate) {
+        this.rule = rule;
+        this.policies = policies;
+        this.services = services;
+        this.gate = gate;
+    }
+
+    /** The call of a request. */
+    private record Asked(TrafficExplainRequest request) implements TrafficCall {
+        @Override
+        public String path() {
+            return request.getPath();
+        }
+
+        @Override
+        public String method() {
+            return request.getMethod().isEmpty() ? "GET" : request.getMethod().toUpperCase(Locale.ROOT);
+        }
+
+        @Override
+        public String host() {
+            return request.getHost();
+        }
+
+        /** The {@code Host} header that a proxy would get. */
+        String authority() {
+            return host().isEmpty() ? Objects.requireNonNullElse(header("host"), request.getService()) : host();
+        }
+
+        @Override
+        public @Nullable String header(String name) {
+            return request.getHeadersMap().entrySet().stream()
+                    .filter(header -> header.getKey().equalsIgnoreCase(name))
+                    .map(java.util.Map.Entry::getValue)
+                    .findFirst()
+                    .orElse(null);
+        }
+    }
+
+    /** Tells which services a caller may read. */
+    Predicate<String> readableServices(Caller caller, String method) {
+        ReadFilter filter = gate.filter(caller, method);
+        return service ->
+                filter.allows(Demand.read(AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameSpan.of(service)));
+    }
+
+    TrafficExplainResponse.Builder explain(Caller caller, TrafficExplainRequest request) {
+        TrafficExplainResponse.Builder answer = TrafficExplainResponse.newBuilder();
+        Set<String> notes = new LinkedHashSet<>();
+        TrafficPolicy policy = policy(caller, request, answer, notes);
+        Predicate<String> isReadable =
+                readableServices(caller, TrafficGrpc.getExplainMethod().getFullMethodName());
+        Instance client = Instance.calling(request.getCaller(), "");
+        Function<String, @Nullable TrafficPolicy> lookup = service -> {
+            TrafficVersion version = policies.policyFor(client, caller.namespace(), service);
+            return service.equals(policy.getService()) ? policy : version == null ? null : version.getPolicy();
+        };
+        ResolvedPolicy resolved =
+                new ResolvedPolicy(policy, other -> isReadable.test(other) ? lookup.apply(other) : null);
+        Destinations destinations = new Destinations(
+                resolved,
+                policy,
+                request.getZone(),
+                service -> isReadable.test(service)
+                        ? Destinations.Seen.of(services.service(caller.namespace(), service))
+                        : Destinations.Seen.HIDDEN);
+        if (policy.hasTls()) {
+            notes.add(encryption(policy));
+        }
+        notes.addAll(PolicyNotes.of(policy));
+        notes.addAll(resolved.notes());
+        if (request.getPath().isEmpty()) {
+            destinations.notesOfAll(notes);
+            return answer.addAllNotes(notes);
+        }
+        Asked call = new Asked(request);
+        route(policy, resolved, call, destinations, answer, notes);
+        String reached = hosts(caller.namespace(), policy.getService(), lookup)
+                .find(call.authority(), request.getPath().split("\\?", 2)[0]);
+        if (policy.getService().equals(reached)) {
+            answer.setProxyService(reached);
+        } else if (reached == null) {
+            notes.add("proxies answer 404: no policy lists the host " + call.authority() + " for this path");
+        } else {
+            answer.setProxyService(isReadable.test(reached) ? reached : "");
+            notes.add("proxies route this host and path to "
+                    + (isReadable.test(reached) ? "the service " + reached : "another service"));
+        }
+        return answer.addAllNotes(notes);
+    }
+
+    private static void route(
+            TrafficPolicy policy,
+            ResolvedPolicy resolved,
+            Asked call,
+            Destinations destinations,
+            TrafficExplainResponse.Builder answer,
+            Set<String> notes) {
+        List<TrafficStep> steps = new RouteMatching(policy).steps(call);
+        answer.addAllSteps(steps);
+        if (!steps.isEmpty() && steps.get(steps.size() - 1).getMatched()) {
+            answer.setRoute(steps.get(steps.size() - 1).getRoute());
+        } else if (policy.getRoutesCount() > 0) {
+            notes.add("no route matches: the call goes to all instances of " + policy.getService());
+        }
+        // The last step is the route that decides, because the last of the resolved routes matches every call.
+        FlatRoute route = resolved.routes()
+                .get(new RouteMatching(resolved.asPolicy()).steps(call).size() - 1);
+        route.followed().forEach(followed -> notes.add("the call continues with " + followed));
+        if (!route.action().hasRedirect()) {
+            route.action().getTargetsList().forEach(target -> answer.addDestinations(destinations.of(target, notes)));
+        }
+        TrafficRules rules = route.action().getRules();
+        answer.setRules(rules);
+        notesOf(route, notes);
+        if (rules.hasRateLimit() || rules.hasFault()) {
+            notes.add("rateLimit and fault: not by the Java client");
+        }
+    }
+
+    /** The hosts of a proxy that routes to the whole namespace. */
+    private HostTable hosts(String namespace, String asked, Function<String, @Nullable TrafficPolicy> lookup) {
+        Set<String> names = new TreeSet<>(services.names(namespace));
+        names.addAll(policies.policies(namespace).keySet());
+        names.add(asked);
+        return new HostTable(names.stream()
+                .map(name -> new HostTable.Entry(
+                        name,
+                        namespace,
+                        List.of(name),
+                        services.names(namespace).contains(name),
+                        Objects.requireNonNullElse(lookup.apply(name), TrafficPolicy.getDefaultInstance())))
+                .toList());
+    }
+
+    private TrafficPolicy policy(
+            Caller caller, TrafficExplainRequest request, TrafficExplainResponse.Builder answer, Set<String> notes) {
+        if (!request.getPolicy().isEmpty()) {
+            // JSON is YAML too.
+            return rule.readDraft(
+                    request.getService(),
+                    ConfigType.CONFIG_TYPE_YAML,
+                    ByteString.copyFromUtf8(request.getPolicy()),
+                    notes::add);
+        }
+        TrafficVersion version =
+                policies.policyFor(Instance.calling(request.getCaller(), ""), caller.namespace(), request.getService());
+        GrayPolicy gray = policies.grays(caller.namespace()).get(request.getService());
+        if (gray != null) {
+            notes.add("version " + gray.version().getVersion() + " is in a gray release, which "
+                    + (gray.version().equals(version) ? "chooses" : "does not choose") + " this caller");
+        }
+        if (version == null) {
+            notes.add(request.getService() + " has no traffic policy");
+            return TrafficPolicy.newBuilder().setService(request.getService()).build();
+        }
+        answer.setVersion(version.getVersion());
+        return version.getPolicy();
+    }
+
+    private static String encryption(TrafficPolicy policy) {
+        boolean all = policy.getTls().getMode() == Encryption.ENCRYPTION_MUTUAL;
+        String names = policy.getTls().getNamesCount() == 0
+                ? policy.getService()
+                : String.join(" or ", policy.getTls().getNamesList());
+        return (all
+                        ? "tls mutual: callers show certificates, and instances"
+                        : "tls permissive: callers with a certificate use TLS once all instances offer it, which show")
+                + " one for " + names + ": not by the Java client";
+    }
+
+    /** What only proxies do is said, so that nobody waits for it elsewhere. */
+    private static void notesOf(FlatRoute flat, Set<String> notes) {
+        TrafficRoute route = flat.action();
+        if (route.hasRedirect()) {
+            notes.add("the caller is redirected: only by proxies");
+        }
+        if (route.hasMirror()) {
+            notes.add("a copy goes to "
+                    + Destinations.name(
+                            route.getMirror().getService(),
+                            FlatRoute.subsetName(route.getMirror().getSubset()))
+                    + ": only by proxies");
+        }
+        boolean rewrites = !route.hasRedirect()
+                && (!flat.change().isNone() || !route.getRewrite().getHost().isEmpty());
+        String changes = Stream.of(
+                        rewrites ? "rewrite" : "",
+                        route.getRequestHeaders().getSerializedSize() > 0 ? "requestHeaders" : "",
+                        route.getResponseHeaders().getSerializedSize() > 0 ? "responseHeaders" : "")
+                .filter(name -> !name.isEmpty())
+                .collect(Collectors.joining(", "));
+        if (!changes.isEmpty()) {
+            notes.add(changes + ": only by proxies");
+        }
+    }
+}

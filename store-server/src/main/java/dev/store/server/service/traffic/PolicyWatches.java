@@ -1,0 +1,164 @@
+package dev.store.server.service.traffic;
+
+import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.ReadConsistency;
+import dev.store.api.v1.ReadOptions;
+import dev.store.api.v1.TrafficWatchResponse;
+import dev.store.server.core.grpc.Headers;
+import dev.store.server.core.grpc.SerialTask;
+import dev.store.server.core.canary.Instance;
+import dev.store.server.core.records.Records;
+import dev.store.server.core.traffic.TrafficPolicies;
+import io.grpc.stub.ServerCallStreamObserver;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+
+/** All watches of policies of this member. A change costs those nothing who have not named its service. */
+final class PolicyWatches implements TrafficPolicies.Listener {
+    private static final ReadOptions FROM_MEMORY = ReadOptions.newBuilder()
+            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+            .build();
+
+    /** With the empty name for all services. */
+    private record Place(String namespace, String service) {}
+
+    private final TrafficPolicies policies;
+    private final Executor executor;
+    private final SerialTask notifier;
+    private final Map<Place, Set<PolicyWatch>> watches = new ConcurrentHashMap<>();
+    private final Set<Place> changed = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger count = new AtomicInteger();
+    private volatile boolean allChanged;
+    private volatile boolean stopped;
+
+    PolicyWatches(TrafficPolicies policies, Executor executor) {
+        this.policies = policies;
+        this.executor = executor;
+        this.notifier = new SerialTask(executor, this::tellWatches);
+    }
+
+    @Override
+    public void changed(String namespace, String service) {
+        if (count.get() > 0) {
+            changed.add(new Place(namespace, service));
+            notifier.schedule();
+        }
+    }
+
+    @Override
+    public void replaced() {
+        allChanged = true;
+        notifier.schedule();
+    }
+
+    private void tellWatches() {
+        if (allChanged) {
+            allChanged = false;
+            watches.values().forEach(set -> set.forEach(PolicyWatch::allChanged));
+        }
+        for (Place place : List.copyOf(changed)) {
+            // Before looking, so that what changes afterwards is told again.
+            changed.remove(place);
+            watches.getOrDefault(place, Set.of()).forEach(watch -> watch.changed(place.service));
+            watches.getOrDefault(new Place(place.namespace, ""), Set.of())
+                    .forEach(watch -> watch.changed(place.service));
+        }
+    }
+
+    /**
+     * Begins a watch.
+     *
+     * @param services none means all
+     */
+    void open(
+            String namespace,
+            List<String> services,
+            Instance caller,
+            Predicate<String> isReadable,
+            ServerCallStreamObserver<TrafficWatchResponse> call,
+            Records records,
+            Headers headers) {
+        if (services.size() > Limits.TRAFFIC_WATCH_SERVICES) {
+            throw new StoreException(
+                    ErrorCode.TOO_LARGE,
+                    "services: " + services.size() + " (expected: at most " + Limits.TRAFFIC_WATCH_SERVICES
+                            + ", or none for all)");
+        }
+        if (count.incrementAndGet() > Limits.TRAFFIC_WATCHES) {
+            count.decrementAndGet();
+            throw new StoreException(
+                    ErrorCode.OVERLOADED,
+                    "watches of traffic policies on this member: " + Limits.TRAFFIC_WATCHES
+                            + " (expected: fewer; try another member)");
+        }
+        Set<String> names = services.isEmpty() ? Set.of() : Set.copyOf(services);
+        PolicyWatch watch = new PolicyWatch(
+                call,
+                executor,
+                new PolicyWatch.Wanted(namespace, names, caller, isReadable),
+                policies,
+                () -> headers.at(records.reached()));
+        List<Place> places = names.isEmpty()
+                ? List.of(new Place(namespace, ""))
+                : names.stream().map(name -> new Place(namespace, name)).toList();
+        watch.listen();
+        var unusedToo = watch.ended().thenRun(() -> {
+            count.decrementAndGet();
+            leave(places, watch);
+        });
+        var unused = records.fresh(FROM_MEMORY).whenComplete((revision, failure) -> {
+            if (failure != null) {
+                watch.fail(GrpcErrors.fromGrpc(failure));
+                return;
+            }
+            places.forEach(place -> watches.compute(place, (key, set) -> {
+                Set<PolicyWatch> joined = set == null ? ConcurrentHashMap.newKeySet() : set;
+                joined.add(watch);
+                return joined;
+            }));
+            if (watch.ended().isDone()) {
+                leave(places, watch);
+                return;
+            }
+            // After joining, so that no change falls between.
+            watch.start();
+            if (stopped) {
+                watch.fail(stopping());
+            }
+        });
+    }
+
+    private void leave(List<Place> places, PolicyWatch watch) {
+        places.forEach(place -> watches.computeIfPresent(place, (key, set) -> {
+            set.remove(watch);
+            return set.isEmpty() ? null : set;
+        }));
+    }
+
+    int count() {
+        return count.get();
+    }
+
+    /** Ends all watches of this moment. */
+    void endAll(StoreException cause) {
+        watches.values().forEach(set -> set.forEach(watch -> watch.fail(cause)));
+    }
+
+    /** Ends all watches, and those that still come. */
+    void stop() {
+        stopped = true;
+        endAll(stopping());
+    }
+
+    private static StoreException stopping() {
+        return new StoreException(ErrorCode.NOT_READY, "the member is stopping");
+    }
+}

@@ -1,0 +1,66 @@
+package dev.store.server.service.traffic;
+
+import dev.store.api.error.StoreException;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Face;
+import dev.store.server.core.module.Ports;
+import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.RecordView;
+import dev.store.server.core.traffic.PolicyRule;
+import dev.store.server.core.traffic.PolicyView;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/** Where calls of services go, and what happens to them on the way. */
+public final class TrafficFace implements Face {
+    private final PolicyRule rule;
+    private final PolicyView policies;
+    private final KnownServices services;
+    private final PolicyWatches watches;
+
+    /**
+     * Makes the face.
+     *
+     * @param rule reads policies
+     * @param policies all of them, which others may ask too
+     * @param services where calls can go
+     * @param executor runs the turns of watches
+     */
+    public TrafficFace(PolicyRule rule, PolicyView policies, KnownServices services, Executor executor) {
+        this.rule = rule;
+        this.policies = policies;
+        this.services = services;
+        this.watches = new PolicyWatches(policies, executor);
+        policies.listen(watches);
+    }
+
+    @Override
+    public List<RecordView> views() {
+        return List.of(policies);
+    }
+
+    @Override
+    public void open(Core core, Ports ports) {
+        Explainer explainer = new Explainer(rule, policies, services, core.gate());
+        ports.grpc()
+                .add(new TrafficService(policies, core.records(), core.headers(), explainer, watches, core.quotas())
+                        .bound());
+    }
+
+    @Override
+    public void measure(Figures figures) {
+        figures.gauge("store_traffic_policies", "Services with a traffic policy.", policies.count())
+                .gauge("store_traffic_watches", "Watches of traffic policies that are open.", watches.count());
+    }
+
+    @Override
+    public void cutOff(StoreException cause) {
+        watches.endAll(cause);
+    }
+
+    @Override
+    public void stop() {
+        watches.stop();
+    }
+}

@@ -1,0 +1,145 @@
+package dev.store.server.service.traffic;
+
+import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.ReadOptions;
+import dev.store.api.v1.TrafficExplainRequest;
+import dev.store.api.v1.TrafficExplainResponse;
+import dev.store.api.v1.TrafficGetRequest;
+import dev.store.api.v1.TrafficGetResponse;
+import dev.store.api.v1.TrafficGrpc;
+import dev.store.api.v1.TrafficVersion;
+import dev.store.api.v1.TrafficWatchRequest;
+import dev.store.raft.Caller;
+import dev.store.raft.access.Demand;
+import dev.store.raft.access.NameSpan;
+import dev.store.raft.keyspace.Requests;
+import dev.store.server.core.grpc.Headers;
+import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.core.canary.Instance;
+import dev.store.server.core.quota.Quotas;
+import dev.store.server.core.records.Records;
+import dev.store.server.core.traffic.PolicyRule;
+import dev.store.server.core.traffic.TrafficPolicies;
+import io.grpc.ServerServiceDefinition;
+import java.util.concurrent.CompletableFuture;
+
+/** The calls of {@code store.v1.Traffic}. */
+final class TrafficService {
+    private static final AccessKind KIND = AccessKind.ACCESS_KIND_CONFIGURATION;
+
+    private static final Rule<TrafficWatchRequest> WATCH = Rule.shows((rights, caller, request) -> {
+        if (request.getServicesCount() == 0) {
+            rights.demand(Demand.read(KIND, caller.namespace(), entry("")));
+        }
+        for (String service : request.getServicesList()) {
+            rights.demand(Demand.read(KIND, caller.namespace(), entry(service)));
+        }
+    });
+
+    private final TrafficPolicies policies;
+    private final Records records;
+    private final Headers headers;
+    private final Explainer explainer;
+    private final PolicyWatches watches;
+    private final Quotas quotas;
+
+    TrafficService(
+            TrafficPolicies policies,
+            Records records,
+            Headers headers,
+            Explainer explainer,
+            PolicyWatches watches,
+            Quotas quotas) {
+        this.quotas = quotas;
+        this.policies = policies;
+        this.records = records;
+        this.headers = headers;
+        this.explainer = explainer;
+        this.watches = watches;
+    }
+
+    /** The entry of a service as rights name it; all of them for the empty name. */
+    private static NameSpan entry(String service) {
+        String name = PolicyRule.GROUP + "/" + service;
+        return service.isEmpty()
+                ? NameSpan.prefix(com.google.protobuf.ByteString.copyFromUtf8(name))
+                : NameSpan.of(name);
+    }
+
+    ServerServiceDefinition bound() {
+        return new ServiceMethods(TrafficGrpc.getServiceDescriptor(), Caller.STORE)
+                .answer(TrafficGrpc.getGetMethod(), Rule.read(KIND, request -> entry(request.getService())), this::get)
+                .answer(
+                        TrafficGrpc.getExplainMethod(),
+                        Rule.read(KIND, request -> entry(request.getService())),
+                        this::explain)
+                .serve(TrafficGrpc.getWatchMethod(), WATCH, (caller, request, call) -> {
+                    for (int i = 0; i < request.getServicesCount(); i++) {
+                        service("services[" + i + "]", request.getServices(i));
+                    }
+                    Instance follower = request.hasCaller()
+                            ? Instance.calling(request.getCaller(), caller.address())
+                            : Instance.NOBODY;
+                    quotas.countCallAsWatch(caller.namespace());
+                    watches.open(
+                            caller.namespace(),
+                            request.getServicesList(),
+                            follower,
+                            explainer.readableServices(
+                                    caller, TrafficGrpc.getWatchMethod().getFullMethodName()),
+                            call,
+                            records,
+                            headers);
+                })
+                .bound();
+    }
+
+    private CompletableFuture<TrafficGetResponse> get(Caller caller, TrafficGetRequest request) {
+        Requests.read(request.getRead());
+        if (!request.getService().isEmpty()) {
+            service("service", request.getService());
+        }
+        return records.fresh(request.getRead()).thenApply(revision -> {
+            TrafficGetResponse.Builder response =
+                    TrafficGetResponse.newBuilder().setHeader(headers.at(revision));
+            if (!request.getService().isEmpty()) {
+                TrafficVersion policy = policies.policy(caller.namespace(), request.getService());
+                return policy == null
+                        ? response.build()
+                        : response.addPolicies(policy).build();
+            }
+            long bytes = 0;
+            for (TrafficVersion policy : policies.policies(caller.namespace()).values()) {
+                bytes += policy.getSerializedSize();
+                if (bytes > Limits.RESULT_BYTES) {
+                    throw new StoreException(
+                            ErrorCode.RESULT_TOO_LARGE,
+                            "traffic policies: more than " + Limits.RESULT_BYTES
+                                    + " bytes (expected: ask for one service, or watch)");
+                }
+                response.addPolicies(policy);
+            }
+            return response.build();
+        });
+    }
+
+    private CompletableFuture<TrafficExplainResponse> explain(Caller caller, TrafficExplainRequest request) {
+        service("service", request.getService());
+        ExplainRequests.check(request);
+        return records.fresh(ReadOptions.getDefaultInstance()).thenApply(revision -> explainer
+                .explain(caller, request)
+                .setHeader(headers.at(revision))
+                .build());
+    }
+
+    private static void service(String field, String name) {
+        if (name.isEmpty() || name.length() > Limits.DISCOVERY_NAME_CHARACTERS || name.indexOf('\0') >= 0) {
+            throw ExplainRequests.invalid(
+                    field, name, "the name of a service, 1 to " + Limits.DISCOVERY_NAME_CHARACTERS + " characters");
+        }
+    }
+}

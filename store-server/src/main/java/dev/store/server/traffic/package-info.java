@@ -1,5 +1,0 @@
-/** Traffic policies: told, followed and explained. What they say is read beneath, in {@code steering}. */
-@NullMarked
-package dev.store.server.traffic;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.store.server.configuration;
-
-import org.jspecify.annotations.NullMarked;

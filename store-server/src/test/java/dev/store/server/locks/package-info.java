@@ -1,4 +1,0 @@
-@NullMarked
-package dev.store.server.locks;
-
-import org.jspecify.annotations.NullMarked;

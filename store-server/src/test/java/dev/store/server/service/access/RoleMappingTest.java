@@ -1,0 +1,46 @@
+package dev.store.server.service.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.server.testing.Seeds;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+class RoleMappingTest {
+    @Test
+    @ExtendWith(Seeds.class)
+    void patternsMatchAsTheEquivalentRegularExpressionDoes() {
+        Random random = new Random(Seeds.orElse(7));
+        for (int i = 0; i < 20_000; i++) {
+            String pattern = text(random, "ab*");
+            String value = text(random, "ab");
+
+            assertThat(RoleMapping.matches(pattern, value))
+                    .as("%s on %s", pattern, value)
+                    .isEqualTo(value.matches(pattern.replace("*", ".*")));
+        }
+    }
+
+    @Test
+    void claimsAreFoundByDottedPathsWhoseNamesMayContainDots() {
+        Claims claims = new Claims(Map.of(
+                "kubernetes.io", Map.of("serviceaccount", Map.of("name", "web")),
+                "https://example.com/roles", List.of("a", 2L, true, Map.of("x", "y")),
+                "scope", "read write"));
+
+        assertThat(claims.values("kubernetes.io.serviceaccount.name")).containsExactly("web");
+        assertThat(claims.values("https://example.com/roles")).containsExactly("a", "2", "true");
+        assertThat(claims.values("scope")).containsExactly("read", "write");
+        assertThat(claims.values("kubernetes.io.serviceaccount")).isEmpty();
+        assertThat(claims.values("kubernetes.io.pod.name")).isEmpty();
+    }
+
+    private static String text(Random random, String letters) {
+        StringBuilder text = new StringBuilder();
+        random.ints(random.nextInt(7), 0, letters.length()).forEach(i -> text.append(letters.charAt(i)));
+        return text.toString();
+    }
+}

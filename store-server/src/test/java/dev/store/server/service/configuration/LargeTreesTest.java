@@ -1,0 +1,113 @@
+package dev.store.server.service.configuration;
+
+import static dev.store.server.service.configuration.Wire.config;
+import static dev.store.server.service.configuration.Wire.key;
+import static dev.store.server.service.configuration.Wire.publish;
+import static dev.store.server.service.configuration.Wire.refused;
+import static dev.store.server.service.configuration.Wire.release;
+import static dev.store.server.service.configuration.Wire.typed;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.v1.ConfigDraft;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigGetRequest;
+import dev.store.api.v1.ConfigGrayRule;
+import dev.store.api.v1.ConfigPublishRequest;
+import dev.store.api.v1.ConfigStartGrayRequest;
+import dev.store.api.v1.ConfigType;
+import java.util.Collections;
+import org.junit.jupiter.api.Test;
+
+/** Small contents that stand for very much. */
+class LargeTreesTest extends OneConfigNode {
+    /** A text under an anchor that is used many times, as a bundle of certificates would be. */
+    private static String bundle(int characters, int uses) {
+        return "ca: &ca \"" + "x".repeat(characters) + "\"\nuses: ["
+                + String.join(", ", Collections.nCopies(uses, "*ca")) + "]\n";
+    }
+
+    private static ConfigEntry yaml(String content) {
+        ByteString bytes = ByteString.copyFromUtf8(content);
+        return ConfigEntry.newBuilder()
+                .setType(ConfigType.CONFIG_TYPE_YAML)
+                .setContent(bytes)
+                .setChecksum(Release.sha256(bytes))
+                .build();
+    }
+
+    @Test
+    void aLongTextThatAliasesRepeatIsRefusedWhenItIsPublished() {
+        ConfigDraft.Builder large = typed(entry("ca"), ConfigType.CONFIG_TYPE_YAML, bundle(300_000, 1_500));
+        ConfigPublishRequest tried = release(large).toBuilder().setDryRun(true).build();
+        ConfigStartGrayRequest gray = ConfigStartGrayRequest.newBuilder()
+                .setDraft(large)
+                .setRule(ConfigGrayRule.newBuilder().addInstances("i-1"))
+                .build();
+
+        assertThat(refused(ErrorCode.CONTENT_MALFORMED, () -> publish(node, large)))
+                .hasMessageContaining(String.valueOf(Limits.CONFIG_TREE_BYTES));
+        refused(ErrorCode.CONTENT_MALFORMED, () -> config(node).publish(tried));
+        refused(ErrorCode.CONTENT_MALFORMED, () -> config(node).startGray(gray));
+    }
+
+    @Test
+    void aTextThatIsRepeatedAFewTimesIsPublishedAndReadAsATree() {
+        publish(node, typed(entry("ca"), ConfigType.CONFIG_TYPE_YAML, bundle(100_000, 10)));
+
+        ConfigEntry read = config(node)
+                .get(ConfigGetRequest.newBuilder()
+                        .setKey(key(entry("ca")))
+                        .setWithJson(true)
+                        .build())
+                .getEntry();
+        assertThat(read.getJson().size()).isBetween(1_100_000, 1_101_000);
+    }
+
+    @Test
+    void whatWasStoredOnceAndIsTooLargeIsAnsweredWithoutJson() {
+        ConfigEntry stored = yaml(bundle(300_000, 1_500));
+
+        ConfigEntry answered = new JsonForms().with(stored);
+
+        assertThat(answered).isEqualTo(stored);
+    }
+
+    @Test
+    void contentsAsJsonAreKeptForTheNextFollowerUpToABound() {
+        JsonForms forms = new JsonForms(10_000);
+        ConfigEntry first = yaml("a: 1");
+        ByteString json = forms.with(first).getJson();
+
+        assertThat(json.toStringUtf8()).isEqualTo("{\"a\":1}");
+        assertThat(forms.with(first.toBuilder().setVersion(7).build()).getJson())
+                .isSameAs(json);
+        for (int i = 0; i < 100; i++) {
+            forms.with(yaml("a: " + i + "x".repeat(1_000)));
+        }
+        assertThat(forms.heldBytes()).isLessThanOrEqualTo(10_000);
+        assertThat(forms.with(first).getJson()).isNotSameAs(json).isEqualTo(json);
+    }
+
+    @Test
+    void keysThatAreStructuresAreRefusedBeforeTheyAreWrittenOut() {
+        String large = "ca: &ca \"" + "x".repeat(300_000) + "\"\n? ["
+                + String.join(", ", Collections.nCopies(1_500, "*ca")) + "]\n: 1\n";
+
+        assertThat(JsonForms.of(yaml(large))).isEmpty();
+    }
+
+    @Test
+    void aSchemaThatForbidsEveryValueNamesTheFirstOnes() throws Exception {
+        String rules = String.join(", ", Collections.nCopies(2_000, "{\"type\": \"string\"}"));
+        JsonSchema schema = JsonSchema.compile(ByteString.copyFromUtf8("{\"items\": {\"allOf\": [" + rules + "]}}"));
+        JsonNode numbers = JsonContent.parse("[" + String.join(",", Collections.nCopies(50_000, "1")) + "]");
+
+        assertThat(schema.violations(numbers))
+                .hasSize(100)
+                .allMatch(violation -> violation.path().equals("/0"));
+    }
+}

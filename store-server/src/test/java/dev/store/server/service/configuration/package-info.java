@@ -1,0 +1,4 @@
+@NullMarked
+package dev.store.server.service.configuration;
+
+import org.jspecify.annotations.NullMarked;

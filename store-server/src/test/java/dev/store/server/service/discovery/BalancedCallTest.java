@@ -1,0 +1,61 @@
+package dev.store.server.service.discovery;
+
+import static dev.store.server.service.discovery.DiscoveryCalls.persistent;
+import static dev.store.server.service.discovery.DiscoveryCalls.register;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.store.api.client.StoreClient;
+import dev.store.api.discovery.BalancerOptions;
+import dev.store.api.discovery.ServiceBalancer;
+import dev.store.api.discovery.ServiceInstance;
+import dev.store.server.testing.TestCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Calls that a balancer makes, and so knows how they end. */
+@Timeout(60)
+class BalancedCallTest {
+    @TempDir
+    Path folder;
+
+    @Test
+    void instanceWhoseCallsThrowIsLeftOut() throws Exception {
+        try (TestCluster cluster = TestCluster.start(folder, 1, Map.of());
+                StoreClient store = StoreClient.connect(cluster.node(0).clientEndpoint())) {
+            register(cluster.node(0), persistent("s", "h", "1"));
+            register(cluster.node(0), persistent("s", "h", "2"));
+            try (ServiceBalancer balancer = store.services().balancer("s", BalancerOptions.DEFAULT)) {
+                TestCluster.await(
+                        "both",
+                        () -> balancer.state() != null
+                                && balancer.state().instances().size() == 2);
+                for (int failures = 0; failures < 5; ) {
+                    try {
+                        balancer.call(BalancedCallTest::answer);
+                    } catch (IOException e) {
+                        failures++;
+                    }
+                }
+
+                for (int i = 0; i < 20; i++) {
+                    assertThat(balancer.call(BalancedCallTest::answer)).isEqualTo("2");
+                }
+            }
+            try (ServiceBalancer nobody = store.services().balancer("none", BalancerOptions.DEFAULT)) {
+                assertThatThrownBy(() -> nobody.call(BalancedCallTest::answer)).hasMessageContaining("none");
+            }
+        }
+    }
+
+    private static String answer(ServiceInstance instance) throws IOException {
+        if (instance.id().equals("1")) {
+            throw new IOException("refused");
+        }
+        return instance.id();
+    }
+}

@@ -1,0 +1,19 @@
+package dev.store.server.service.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import org.junit.jupiter.api.Test;
+
+class KeysFaceTest {
+    @Test
+    void aMemberWithoutAStateHoldsNoLeases() {
+        assertThat(KeysFace.leases(() -> 3).heldBytes()).isPositive();
+        assertThat(KeysFace.leases(() -> {
+                            throw new StoreException(ErrorCode.NOT_READY, "this member is starting");
+                        })
+                        .heldBytes())
+                .isZero();
+    }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.store.server.traffic;
-
-import org.jspecify.annotations.NullMarked;
