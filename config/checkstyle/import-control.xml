@@ -56,8 +56,8 @@
     over the calls that clients make.
   -->
   <subpackage name="server" strategyOnMismatch="allowed">
-    <disallow pkg="dev.store.server.etcd.v3"/>
-    <disallow pkg="dev.store.server.xds.v3"/>
+    <disallow pkg="dev.store.server.compat.etcd.v3"/>
+    <disallow pkg="dev.store.server.compat.xds.v3"/>
     <allow pkg="dev.store.server" local-only="true"/>
     <allow pkg="dev\.store\.server\.(settings|tls|edge|records|accounts|quotas|gray|springfiles|steering|member|peer|watch|snapshots|http|metrics|face)" regex="true"/>
     <!-- Of tests only. -->
@@ -148,7 +148,7 @@
     </subpackage>
     <subpackage name="etcd">
       <!-- etcd's messages stay where they are translated. -->
-      <allow pkg="dev.store.server.etcd"/>
+      <allow pkg="dev.store.server.compat.etcd"/>
       <subpackage name="json">
         <!-- A guest: it sees the messages, and nothing of who answers them. -->
         <allow pkg="dev\.store\.server\.(etcd\.v3|edge|http|testing)" regex="true"/>
@@ -158,16 +158,16 @@
     </subpackage>
     <subpackage name="rights">
       <!-- Tests only: they call every route that the adapters list. -->
-      <allow class="dev.store.server.consul.ConsulPaths"/>
-      <allow class="dev.store.server.etcd.json.GatewayPaths"/>
+      <allow class="dev.store.server.compat.consul.ConsulPaths"/>
+      <allow class="dev.store.server.compat.etcd.json.GatewayPaths"/>
     </subpackage>
     <subpackage name="interfaces">
       <!-- Of tests only: it asks as clients do. -->
-      <allow pkg="dev.store.server.xds.v3"/>
+      <allow pkg="dev.store.server.compat.xds.v3"/>
     </subpackage>
     <subpackage name="xds">
       <!-- Envoy's messages stay where they are made. -->
-      <allow pkg="dev.store.server.xds"/>
+      <allow pkg="dev.store.server.compat.xds"/>
     </subpackage>
   </subpackage>
 

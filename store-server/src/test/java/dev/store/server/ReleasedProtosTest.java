@@ -37,12 +37,12 @@ class ReleasedProtosTest {
             dev.store.api.v1.AccessGrpc.getServiceDescriptor(),
             dev.store.api.v1.TrafficGrpc.getServiceDescriptor(),
             dev.store.api.v1.XdsGrpc.getServiceDescriptor(),
-            dev.store.server.xds.v3.AggregatedDiscoveryServiceGrpc.getServiceDescriptor(),
-            dev.store.server.xds.v3.LoadReportingServiceGrpc.getServiceDescriptor(),
+            dev.store.server.compat.xds.v3.AggregatedDiscoveryServiceGrpc.getServiceDescriptor(),
+            dev.store.server.compat.xds.v3.LoadReportingServiceGrpc.getServiceDescriptor(),
             dev.store.server.core.peer.v1.XdsPeerGrpc.getServiceDescriptor(),
-            dev.store.server.etcd.v3.KVGrpc.getServiceDescriptor(),
-            dev.store.server.etcd.v3.LockGrpc.getServiceDescriptor(),
-            dev.store.server.etcd.v3.ElectionGrpc.getServiceDescriptor(),
+            dev.store.server.compat.etcd.v3.KVGrpc.getServiceDescriptor(),
+            dev.store.server.compat.etcd.v3.LockGrpc.getServiceDescriptor(),
+            dev.store.server.compat.etcd.v3.ElectionGrpc.getServiceDescriptor(),
             dev.store.server.core.peer.v1.ConfigPeerGrpc.getServiceDescriptor(),
             dev.store.server.core.peer.v1.MemberGrpc.getServiceDescriptor());
     private static final List<FileDescriptor> STORED = List.of(

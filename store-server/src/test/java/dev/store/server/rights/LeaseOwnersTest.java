@@ -236,10 +236,10 @@ class LeaseOwnersTest extends OneNode {
     }
 
     private static long etcdKeepAlive(Channel by, long lease) {
-        var request = dev.store.server.etcd.v3.LeaseKeepAliveRequest.newBuilder()
+        var request = dev.store.server.compat.etcd.v3.LeaseKeepAliveRequest.newBuilder()
                 .setID(lease)
                 .build();
-        return Calls.call(by, dev.store.server.etcd.v3.LeaseGrpc.getLeaseKeepAliveMethod(), request)
+        return Calls.call(by, dev.store.server.compat.etcd.v3.LeaseGrpc.getLeaseKeepAliveMethod(), request)
                 .join()
                 .getTTL();
     }

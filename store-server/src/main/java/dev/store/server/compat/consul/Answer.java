@@ -1,0 +1,88 @@
+package dev.store.server.compat.consul;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
+import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.store.server.core.http.LargeBodies;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a request is answered with.
+ *
+ * @param json makes what is told; null if it is not JSON
+ * @param bytes what is told otherwise, as it is
+ * @param weight about as many bytes are to be written as JSON
+ * @param index the index that a caller may wait with; 0 where nobody does
+ * @param headers in addition to those that every response has
+ */
+record Answer(
+        int status,
+        @Nullable Supplier<JsonNode> json,
+        HttpData bytes,
+        @Nullable MediaType type,
+        long weight,
+        long index,
+        Map<String, String> headers) {
+    static Answer json(JsonNode node) {
+        return json(0, () -> node);
+    }
+
+    /** One that is made where it holds up nobody. */
+    static Answer json(long weight, Supplier<JsonNode> node) {
+        return new Answer(200, node, HttpData.empty(), MediaType.JSON, weight, 0, Map.of());
+    }
+
+    static Answer bool(boolean value) {
+        return json(BooleanNode.valueOf(value));
+    }
+
+    static Answer bytes(HttpData bytes) {
+        return new Answer(200, null, bytes, MediaType.PLAIN_TEXT, 0, 0, Map.of());
+    }
+
+    /** JSON that is written already. */
+    static Answer writtenJson(HttpData json) {
+        return new Answer(200, null, json, MediaType.JSON, 0, 0, Map.of());
+    }
+
+    static Answer empty(int status) {
+        return new Answer(status, null, HttpData.empty(), null, 0, 0, Map.of());
+    }
+
+    Answer at(long newIndex) {
+        return new Answer(status, json, bytes, type, weight, Math.max(1, newIndex), headers);
+    }
+
+    Answer status(int newStatus) {
+        return new Answer(newStatus, json, bytes, type, weight, index, headers);
+    }
+
+    Answer header(String name, String value) {
+        Map<String, String> more = new HashMap<>(headers);
+        more.put(name, value);
+        return new Answer(status, json, bytes, type, weight, index, more);
+    }
+
+    /** The same with its JSON written; a large one beside the event loop, where it would hold up all connections. */
+    CompletableFuture<Answer> written(ServiceRequestContext request, boolean pretty) {
+        Supplier<JsonNode> tree = json;
+        if (tree == null) {
+            return now();
+        }
+        Supplier<Answer> written =
+                () -> new Answer(status, null, HttpData.wrap(Json.write(tree.get(), pretty)), type, 0, index, headers);
+        return weight < LargeBodies.BYTES
+                ? written.get().now()
+                : CompletableFuture.supplyAsync(written, request.blockingTaskExecutor());
+    }
+
+    CompletableFuture<Answer> now() {
+        return CompletableFuture.completedFuture(this);
+    }
+}

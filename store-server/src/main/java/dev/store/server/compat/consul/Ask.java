@@ -1,0 +1,165 @@
+package dev.store.server.compat.consul;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.store.api.v1.ReadConsistency;
+import dev.store.api.v1.ReadOptions;
+import dev.store.server.core.http.Calls;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * One request, and the way to what answers it.
+ *
+ * @param rest what follows the path of the route, as it was sent
+ * @param from IP address of the caller
+ * @param store makes calls in the name of the caller, which end when he has gone
+ */
+record Ask(
+        ServiceRequestContext context,
+        HttpMethod method,
+        String rest,
+        Params params,
+        HttpData body,
+        String from,
+        Channel store,
+        Backend backend,
+        LocalMember member,
+        SessionMonitor monitor) {
+    private static final Duration CALL_LIMIT = Duration.ofSeconds(10);
+
+    /** The namespace; Store and Consul give the same one to those who name none. */
+    String namespace() {
+        String parameter = params.text("ns");
+        return parameter.isEmpty() ? context.request().headers().get("x-consul-namespace", "") : parameter;
+    }
+
+    /** Fails if the request is meant for another datacenter, admin partition or peer cluster. */
+    void requireThisCluster() {
+        requireDatacenter("dc", params.text("dc"));
+        requireDefaultPartition(params.text("partition"));
+        requireDefaultPartition(context.request().headers().get("x-consul-partition", ""));
+        if (!params.text("peer").isEmpty()) {
+            throw ConsulException.badRequest("peer: Store has no cluster peering; leave the parameter out");
+        }
+    }
+
+    String datacenter() {
+        return member.settings().datacenterName();
+    }
+
+    void requireDatacenter(String field, String requested) {
+        if (!member.settings().serves(requested)) {
+            throw new ConsulException(
+                    500,
+                    "No path to datacenter: " + field + " is " + Json.shown(requested) + "; leave it out or use "
+                            + datacenter());
+        }
+    }
+
+    /** Fails if an object in the body names another namespace than the request, or an admin partition. */
+    void requireOwnScope(JsonNode object) {
+        String named = Json.text(object, "Namespace");
+        if (!named.isEmpty() && !named.equals(Backend.namespace(this))) {
+            throw ConsulException.badRequest("Namespace: " + Json.shown(named)
+                    + " is not the namespace of the request; name it with ?ns= as well");
+        }
+        requireDefaultPartition(Json.text(object, "Partition"));
+    }
+
+    private static void requireDefaultPartition(String partition) {
+        if (!partition.isEmpty() && !partition.equals("default")) {
+            throw ConsulException.badRequest(
+                    "partition: " + Json.shown(partition) + " does not exist; Store has no admin partitions");
+        }
+    }
+
+    /** What follows the path of the route as a text; fails if there is nothing. */
+    String name(String what) {
+        String name = Percent.path(rest).toStringUtf8();
+        if (name.isEmpty()) {
+            throw ConsulException.badRequest("Missing " + what);
+        }
+        return name;
+    }
+
+    /** How fresh the response must be. A bound on staleness is met by a linearizable read. */
+    ReadOptions read() {
+        Duration maxStale = params.duration("max_stale");
+        boolean bounded = maxStale != null && !maxStale.isZero();
+        if (params.has("consistent") && (bounded || params.has("stale") || params.has("cached"))) {
+            throw ConsulException.badRequest("Cannot specify ?" + (params.has("cached") ? "cached" : "stale")
+                    + " with ?consistent, conflicting semantics.");
+        }
+        return ReadOptions.newBuilder()
+                .setConsistency(
+                        params.has("stale") && !bounded
+                                ? ReadConsistency.READ_CONSISTENCY_SERIALIZABLE
+                                : ReadConsistency.READ_CONSISTENCY_LINEARIZABLE)
+                .build();
+    }
+
+    /** Makes a call with one answer. */
+    <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request) {
+        return Calls.call(
+                store.newCall(method, options().withDeadlineAfter(CALL_LIMIT.toMillis(), TimeUnit.MILLISECONDS)),
+                request);
+    }
+
+    /** The same for a read, which the member gives up by itself: a deadline would cost a twentieth of a resolve. */
+    <Q, A> CompletableFuture<A> look(MethodDescriptor<Q, A> method, Q request) {
+        return Calls.call(store.newCall(method, options()), request);
+    }
+
+    /** Makes a call with many answers; completes after the last one. */
+    <Q, A> CompletableFuture<Void> stream(MethodDescriptor<Q, A> method, Q request, Consumer<A> each) {
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        ClientCalls.asyncServerStreamingCall(store.newCall(method, options()), request, new Each<>(each, end));
+        return end;
+    }
+
+    /** The same result, delivered on the request's event loop. */
+    <T> CompletableFuture<T> onEventLoop(CompletableFuture<T> result) {
+        if (result.isDone() && context.eventLoop().inEventLoop()) {
+            return result;
+        }
+        return result.whenCompleteAsync((value, failure) -> {}, context.eventLoop());
+    }
+
+    /** Answers are dealt with on the connection's own thread, not on those that they come from. */
+    CallOptions options() {
+        return CallOptions.DEFAULT.withExecutor(context.eventLoop());
+    }
+
+    private record Each<A>(Consumer<A> each, CompletableFuture<Void> end) implements StreamObserver<A> {
+        @Override
+        public void onNext(A message) {
+            try {
+                each.accept(message);
+            } catch (RuntimeException e) {
+                end.completeExceptionally(e);
+                throw Status.CANCELLED.withCause(e).asRuntimeException();
+            }
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            end.completeExceptionally(failure);
+        }
+
+        @Override
+        public void onCompleted() {
+            end.complete(null);
+        }
+    }
+}

@@ -1,0 +1,261 @@
+package dev.store.server.compat.consul;
+
+import com.google.common.net.HostAndPort;
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.AccessMode;
+import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceState;
+import dev.store.api.v1.KeyValue;
+import dev.store.api.v1.Port;
+import dev.store.api.v1.ReadConsistency;
+import dev.store.api.v1.ReadOptions;
+import dev.store.raft.Caller;
+import dev.store.raft.ReplicaInfo;
+import dev.store.raft.access.AccessTable;
+import dev.store.raft.access.Demand;
+import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.Rights;
+import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.raft.keyspace.LeaseAccess;
+import dev.store.raft.keyspace.Requests;
+import dev.store.raft.keyspace.Scope;
+import dev.store.raft.lease.LeaseState;
+import dev.store.server.core.grpc.ShownLeases;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.http.Calls;
+import dev.store.server.core.records.Instances;
+import dev.store.server.core.records.KnownInstance;
+import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.NewestLevel;
+import dev.store.server.core.records.RecordCommand;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+
+/**
+ * Gives routes what no call on behalf of the caller can: the caller's permissions, and this member's own view of services, keys and
+ * leases. For example, Consul's clients name an instance by its id alone, so it must be looked up among services that the caller may
+ * not list. A route must filter what it returns of this data by {@link Permissions}. Futures for a request complete on its event loop.
+ */
+final class Backend {
+    /** The service under which Consul lists its servers. */
+    static final String MEMBERS = "consul";
+
+    private static final Caller JOB = Caller.job("consul");
+    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
+            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+            .build();
+
+    private final Calls calls;
+    private final Core core;
+    private final KnownServices services;
+    private final NewestLevel level;
+    private final DepartedIds departed = new DepartedIds();
+
+    Backend(Calls calls, Core core, KnownServices services) {
+        this.calls = calls;
+        this.core = core;
+        this.services = services;
+        this.level = new NewestLevel(core.replica(), core.records(), FeatureLevel.ADAPTER_PARITY);
+    }
+
+    Calls calls() {
+        return calls;
+    }
+
+    /** The namespace of a request, never empty; fails if it is not a valid name. */
+    static String namespace(Ask ask) {
+        return Requests.namespace(ask.namespace());
+    }
+
+    /** The caller's permissions. Nothing is demanded, so the route must go on to make an authorized call. */
+    CompletableFuture<Permissions> permissions(Ask ask) {
+        if (core.gate().table().mode() == AccessMode.ACCESS_MODE_OFF) {
+            Caller anonymous = Caller.anonymous(ask.from(), Caller.STORE).in(ask.namespace());
+            return CompletableFuture.completedFuture(new Permissions(anonymous, Rights.ALL, Rights.ALL));
+        }
+        return permissions(ask, calls.identify(ask.context()));
+    }
+
+    /** Fails unless the caller has a permission on at least one service of the namespace. */
+    CompletableFuture<Permissions> requireSomeService(Ask ask) {
+        String namespace = namespace(ask);
+        return admit(ask, (rights, caller) -> rights.demandSome(AccessKind.ACCESS_KIND_SERVICES, namespace));
+    }
+
+    /** Fails unless the caller may do something with one service. */
+    CompletableFuture<Permissions> requireService(Ask ask, AccessAction action, String service) {
+        Demand demand =
+                new Demand(List.of(action), AccessKind.ACCESS_KIND_SERVICES, namespace(ask), NameSpan.of(service));
+        return admit(ask, (rights, caller) -> rights.demand(demand));
+    }
+
+    /** Fails unless the caller may read all services of the namespace. */
+    CompletableFuture<Permissions> requireAllServices(Ask ask) {
+        Demand all = Demand.read(AccessKind.ACCESS_KIND_SERVICES, namespace(ask), NameSpan.ALL);
+        return admit(ask, (rights, caller) -> rights.demand(all));
+    }
+
+    /** Fails if one of the sessions belongs to another team. Call it after a linearizable read, so that this member knows them. */
+    CompletableFuture<?> requireOwn(Ask ask, List<SessionId> sessions) {
+        if (sessions.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        String namespace = namespace(ask);
+        return admit(ask, (rights, caller) -> {
+            LeaseAccess access = LeaseAccess.of(core.gate().table(), caller.principal(), rights);
+            for (SessionId session : sessions) {
+                LeaseState lease = core.replica().lease(session.lease()).orElse(null);
+                if (lease != null && lease.namespace().equals(namespace) && access.isForeign(lease)) {
+                    throw access.foreign(lease);
+                }
+            }
+        });
+    }
+
+    private CompletableFuture<Permissions> admit(Ask ask, BiConsumer<Rights, Caller> check) {
+        return permissions(ask, calls.admit(ask.context(), check));
+    }
+
+    private CompletableFuture<Permissions> permissions(Ask ask, CompletableFuture<Caller> sender) {
+        return ask.onEventLoop(sender).thenApply(admitted -> {
+            AccessTable table = core.gate().table();
+            Caller caller = admitted.in(ask.namespace());
+            Rights granted = table.mode() == AccessMode.ACCESS_MODE_OFF ? Rights.ALL : table.rights(caller);
+            return new Permissions(caller, granted, table.inForce(caller));
+        });
+    }
+
+    /** Completes with the revision that the view of services shows, once it is as fresh as the options demand. */
+    CompletableFuture<Long> fresh(Ask ask, ReadOptions read) {
+        return ask.onEventLoop(core.records().fresh(read));
+    }
+
+    /** This member's view of services. A route must filter what it returns of it. */
+    KnownServices services() {
+        return services;
+    }
+
+    /** Finds instances for a caller, after a linearizable read. */
+    CompletableFuture<Places> places(Ask ask, Permissions permissions) {
+        return fresh(ask, ReadOptions.getDefaultInstance())
+                .thenApply(revision -> new Places(services, permissions, ask.from(), revision, departed));
+    }
+
+    /** Whether all members support node records and options of single checks. */
+    CompletableFuture<Boolean> isUpgraded(Ask ask) {
+        return ask.onEventLoop(level.isReached());
+    }
+
+    /** The entries of those keys that exist, by key, from one linearizable read. */
+    CompletableFuture<Map<ByteString, KeyValue>> read(Ask ask, List<ByteString> keys) {
+        Scope scope = Scope.user(namespace(ask));
+        return ask.onEventLoop(core.reads().large(ReadOptions.getDefaultInstance(), view -> {
+            Map<ByteString, KeyValue> found = new HashMap<>();
+            keys.forEach(key ->
+                    view.get(scope.key(key), 0).ifPresent(stored -> found.put(key, stored.toKeyValue(key, true))));
+            return found;
+        }));
+    }
+
+    /** Leaves out the keys of other teams' sessions, unless a session holds a key that the caller may read. */
+    CompletableFuture<List<KeyValue>> visibleSessions(Ask ask, List<KeyValue> sessions) {
+        return permissions(ask)
+                .thenCompose(permissions -> permissions.isShown(OwnKeys.prefix(ByteString.EMPTY))
+                        ? CompletableFuture.completedFuture(sessions)
+                        : ask.onEventLoop(core.reads().large(LOCAL, view -> {
+                            ShownLeases shown = ShownLeases.to(permissions.caller(), core.replica());
+                            return sessions.stream()
+                                    .filter(session -> core.replica()
+                                            .lease(session.getLeaseId())
+                                            .filter(shown::isShown)
+                                            .isPresent())
+                                    .toList();
+                        })));
+    }
+
+    /** Whether this member knows a lease. */
+    boolean hasLease(long leaseId) {
+        return core.replica().lease(leaseId).isPresent();
+    }
+
+    /** Grants a lease in the member's own name, which no quota limits. */
+    CompletableFuture<?> grantBeyondQuota(Ask ask, long leaseId, long ttlMs) {
+        return ask.onEventLoop(core.records()
+                .commit(RecordCommand.by(JOB.in(ask.namespace()))
+                        .grant(leaseId, ttlMs)
+                        .build()));
+    }
+
+    /** Revokes a lease that this request has granted, if nothing is attached to it. If that fails, the lease expires by itself. */
+    void revokeIfEmpty(Ask ask, long leaseId) {
+        if (core.replica()
+                .lease(leaseId)
+                .filter(lease -> lease.attachedKeys() == 0)
+                .isPresent()) {
+            var unused = core.records()
+                    .commit(RecordCommand.by(JOB.in(ask.namespace()))
+                            .revoke(leaseId)
+                            .build());
+        }
+    }
+
+    /** The wanted instances of some services in this member's view, which has reached at least the given revision. */
+    ServiceReads.Found find(
+            String namespace, long revision, Collection<String> names, Predicate<InstanceState> wanted) {
+        List<InstanceState> instances = new ArrayList<>();
+        long index = 0;
+        for (String name : names) {
+            KnownService service = services.service(namespace, name);
+            if (service != null) {
+                service.instances().stream().filter(wanted).forEach(instances::add);
+                index = Math.max(index, service.revision());
+            }
+        }
+        return new ServiceReads.Found(instances, List.of(), index, Math.max(revision, index));
+    }
+
+    /** The members of the cluster as the instances of {@link #MEMBERS}, at their Raft addresses. Only the default namespace has them. */
+    List<InstanceState> members(String namespace) {
+        if (!namespace.equals(Requests.namespace(""))) {
+            return List.of();
+        }
+        List<InstanceState> members = new ArrayList<>();
+        Set<String> hosts = new HashSet<>();
+        for (ReplicaInfo.MemberAddress member : core.replica().info().members()) {
+            HostAndPort raft = HostAndPort.fromString(member.raftEndpoint());
+            InstanceState.Builder state = InstanceState.newBuilder()
+                    .setInstance(Instance.newBuilder()
+                            .setService(MEMBERS)
+                            .setNode(raft.getHost())
+                            .setId(hosts.add(raft.getHost()) ? MEMBERS : MEMBERS + "-" + member.name())
+                            .setAddress(raft.getHost())
+                            .addPorts(Port.newBuilder().setNumber(raft.getPortOrDefault(0)))
+                            .putAdapterFields(Instances.CONSUL_ADDRESS, ""))
+                    .setStatus(HealthStatus.HEALTH_STATUS_PASSING)
+                    .setCreateRevision(1)
+                    .setModRevision(1);
+            KnownInstance node = services.node(namespace, raft.getHost());
+            if (node != null) {
+                state.setNode(node.state())
+                        .setStatus(node.state().getStatus())
+                        .setDrainedByNode(node.registered().getDraining())
+                        .getInstanceBuilder()
+                        .setDraining(node.registered().getDraining());
+            }
+            members.add(state.build());
+        }
+        return members;
+    }
+}

@@ -1,0 +1,86 @@
+package dev.store.server.compat.consul;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.store.server.core.records.KnownInstance;
+import dev.store.server.core.records.KnownServices;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * An operation of a transaction that reads a node, a service or a check.
+ *
+ * @param position its place in the transaction, from 0
+ * @param kind {@code Node}, {@code Service} or {@code Check}
+ * @param id the id of the service or check; for a node, its id if the client gave one
+ */
+record CatalogGet(int position, String kind, String node, String id) {
+    private static final String NODE = "Node";
+    private static final String SERVICE = "Service";
+    private static final String CHECK = "Check";
+
+    /** Reads an operation that is not about keys. Fails unless its verb is {@code get}. */
+    static CatalogGet parse(Ask ask, int position, JsonNode op) {
+        String kind = Stream.of(NODE, SERVICE, CHECK)
+                .filter(name -> !Json.field(op, name).isMissingNode())
+                .findFirst()
+                .orElseThrow(() -> Json.wrong("operation " + position, op, "KV, Node, Service or Check"));
+        JsonNode outer = Json.part(op, kind);
+        String verb = Json.text(outer, "Verb");
+        if (!verb.equals("get")) {
+            throw ConsulException.badRequest(kind + ".Verb: " + Json.shown(verb)
+                    + " is not offered in a transaction; use /v1/catalog/register or /v1/catalog/deregister");
+        }
+        JsonNode inner = Json.part(outer, kind);
+        ask.requireOwnScope(inner);
+        return new CatalogGet(
+                position,
+                kind,
+                Json.text(kind.equals(SERVICE) ? outer : inner, NODE),
+                Json.text(inner, kind.equals(CHECK) ? "CheckID" : "ID"));
+    }
+
+    /** The result, from this member's view. The caller must be allowed to read all services. */
+    Optional<ObjectNode> find(Ask ask) {
+        KnownServices services = ask.backend().services();
+        String namespace = Backend.namespace(ask);
+        List<KnownInstance> instances = services.onHost(namespace, node);
+        Stream<CatalogNode> named = Stream.concat(
+                Stream.ofNullable(CatalogNode.find(services, namespace, node, service -> true)),
+                node.equals(ask.from()) ? Stream.of(CatalogNode.ofHost(node)) : Stream.empty());
+        Stream<ObjectNode> found =
+                switch (kind) {
+                    case NODE ->
+                        (id.isEmpty() ? named : withId(named, services, namespace))
+                                .map(each -> each.json(ask.datacenter()));
+                    case SERVICE ->
+                        instances.stream()
+                                .filter(known -> known.registered().getId().equalsIgnoreCase(id))
+                                .map(known -> new Shown(known.state(), ask.datacenter())
+                                        .service()
+                                        .without("Datacenter"));
+                    default ->
+                        Stream.concat(
+                                        named.limit(1).flatMap(known -> known.checks().stream()),
+                                        instances.stream().flatMap(known -> ShownChecks.of(known.state()).stream()))
+                                .filter(check -> ShownChecks.id(check).equalsIgnoreCase(id))
+                                .map(check ->
+                                        check.path("ServiceTags").isEmpty() ? check.putNull("ServiceTags") : check);
+                };
+        return found.findFirst().map(json -> Json.object().set(kind, json));
+    }
+
+    /** The error if nothing is found, in Consul's words. */
+    String missing() {
+        String what = kind.equals(NODE) ? "" : (kind.equals(SERVICE) ? "service " : "check ") + Json.shown(id) + " on ";
+        return what + "node " + Json.shown(node) + " doesn't exist";
+    }
+
+    private Stream<CatalogNode> withId(Stream<CatalogNode> named, KnownServices services, String namespace) {
+        Stream<CatalogNode> registered = Stream.ofNullable(services.nodes(namespace))
+                .flatMap(nodes -> nodes.instances().stream())
+                .map(CatalogNode::of);
+        return Stream.concat(named, registered).filter(known -> known.id().equalsIgnoreCase(id));
+    }
+}

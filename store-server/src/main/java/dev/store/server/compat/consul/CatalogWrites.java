@@ -1,0 +1,267 @@
+package dev.store.server.compat.consul;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.Instance;
+import dev.store.server.core.records.Instances;
+import dev.store.server.core.records.KnownInstance;
+import dev.store.server.core.records.KnownService;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code catalog/register} and {@code catalog/deregister}, by which a caller describes other nodes.
+ *
+ * <p>A caller that may write only its service gets no node record: the node's details are then stored with the instance, and the
+ * node's checks become checks of the instance. The same holds during a rolling upgrade.
+ */
+final class CatalogWrites {
+    private static final AccessAction WRITE = AccessAction.ACCESS_ACTION_WRITE;
+    private static final String COMMON = "Node Address Datacenter Namespace Partition Token WriteRequest";
+    private static final Set<String> REGISTER_FIELDS =
+            Json.names(COMMON + " ID TaggedAddresses NodeMeta Service Check Checks SkipNodeUpdate");
+    private static final Set<String> DEREGISTER_FIELDS = Json.names(COMMON + " ServiceID CheckID");
+    private static final Pattern NODE_ID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+
+    private final Registrar registrar;
+    private final Places places;
+    private final JsonNode body;
+    private final String name;
+
+    private CatalogWrites(Registrar registrar, JsonNode body, Set<String> fields) {
+        this.registrar = registrar;
+        this.places = registrar.places();
+        this.body = body;
+        this.name = Json.text(body, "Node");
+        Json.requireKnown(body, fields);
+        registrar.ask().requireOwnScope(body);
+        registrar.ask().requireDatacenter("Datacenter", Json.text(body, "Datacenter"));
+    }
+
+    static CompletableFuture<Answer> register(Ask ask) {
+        JsonNode body = read(ask);
+        JsonNode service = Json.part(body, "Service");
+        CompletableFuture<Permissions> admitted = Json.isZero(service)
+                ? ask.backend().requireSomeService(ask)
+                : ask.backend().requireService(ask, WRITE, Registration.name(service, "Service"));
+        return Registrar.run(ask, admitted, registrar -> new CatalogWrites(registrar, body, REGISTER_FIELDS).store())
+                .thenApply(done -> Answer.bool(true));
+    }
+
+    static CompletableFuture<Answer> deregister(Ask ask) {
+        JsonNode body = read(ask);
+        return Registrar.run(ask, ask.backend().requireSomeService(ask), registrar -> new CatalogWrites(
+                                registrar, body, DEREGISTER_FIELDS)
+                        .remove())
+                .thenApply(done -> Answer.bool(true));
+    }
+
+    private static JsonNode read(Ask ask) {
+        JsonNode body = Json.read(ask.body());
+        if (Json.text(body, "Node").isEmpty()) {
+            throw ConsulException.badRequest("Must provide node");
+        }
+        return body;
+    }
+
+    /** Builds all edits before it writes one, so that a malformed request changes nothing. */
+    private CompletableFuture<?> store() {
+        CatalogNode present = places.node(name);
+        CatalogNode node = wantedNode(present);
+        boolean mayRecord = registrar.upgraded() && places.permissions().mayWriteNodes();
+        InstanceEdit service = serviceEdit(node, mayRecord);
+        String serviceId = service == null ? "" : service.instance().getId();
+        Map<String, InstanceEdit> edits = new LinkedHashMap<>();
+        if (service != null) {
+            edits.put(serviceId, service);
+        }
+        KnownInstance record = places.record(name);
+        InstanceEdit ofNode = InstanceEdit.replacing(
+                Registrar.recordOf(node), Stream.ofNullable(record).toList());
+        Map<String, InstanceEdit> owners = new LinkedHashMap<>();
+        for (CatalogCheck check : CatalogCheck.all(body, name, serviceId)) {
+            registrar.ask().requireOwnScope(check.form());
+            String id = check.serviceId().isEmpty() && !mayRecord ? serviceId : check.serviceId();
+            InstanceEdit owner = id.isEmpty() ? ofNode : edits.computeIfAbsent(id, this::existingService);
+            check.addTo(owner);
+            owners.put(check.id(), owner);
+        }
+        boolean changed = present == null
+                || !node.address().equals(present.address())
+                || !node.details().equals(present.details());
+        boolean writesNode =
+                owners.containsValue(ofNode) || (record == null ? mayRecord || (service == null && changed) : changed);
+        List<InstanceEdit> writes = new ArrayList<>(edits.values());
+        if (writesNode) {
+            followers(node, edits.keySet()).forEach(writes::add);
+            writes.add(0, ofNode);
+        }
+        return Registrar.each(writes, registrar::write)
+                .thenCompose(done -> Registrar.each(
+                        owners.entrySet(),
+                        owner -> registrar.removeCheckElsewhere(
+                                name, owner.getKey(), owner.getValue().instance())))
+                .thenCompose(done ->
+                        Registrar.each(writesNode && changed ? formerNames(node) : List.of(), this::removeNode));
+    }
+
+    private CatalogNode wantedNode(@Nullable CatalogNode present) {
+        String id = Json.text(body, "ID");
+        if (!id.isEmpty() && !NODE_ID.matcher(id).matches()) {
+            throw ConsulException.badRequest("Bad node ID: ID is " + Json.shown(id) + " (expected: a UUID)");
+        }
+        if (present != null && Json.flag(body, "SkipNodeUpdate")) {
+            return present;
+        }
+        String address = Json.text(body, "Address");
+        if (address.isEmpty() && Json.flag(body, "SkipNodeUpdate")) {
+            // Consul creates the node without an address, but the registry needs one.
+            address = Json.text(Json.part(body, "Service"), "Address");
+        }
+        if (address.isEmpty()) {
+            throw ConsulException.badRequest(
+                    "Must provide Address, unless SkipNodeUpdate is set and the node exists or the service has an address");
+        }
+        if (present != null
+                && !id.isEmpty()
+                && !present.id().isEmpty()
+                && !present.id().equals(id)
+                && isAlive(present)) {
+            throw new ConsulException(500, "Node name " + Json.shown(name) + " is reserved by node " + present.id());
+        }
+        ObjectNode details = Json.object();
+        if (!id.isEmpty()) {
+            details.put("ID", id);
+        }
+        addStrings(details, "TaggedAddresses", "TaggedAddresses");
+        addStrings(details, "Meta", "NodeMeta");
+        return new CatalogNode(
+                name,
+                address,
+                details.isEmpty() ? MissingNode.getInstance() : details,
+                present != null && present.agent() && (present.record() != null || hasAgent()),
+                null,
+                0);
+    }
+
+    /** Instances that an earlier release stored do not say which route registered them. */
+    private boolean hasAgent() {
+        return name.equals(places.host())
+                || places.on(name).stream().anyMatch(known -> StoredFields.source(known.registered())
+                        .equals(StoredFields.AGENT));
+    }
+
+    private boolean isAlive(CatalogNode node) {
+        return (node.record() != null || hasAgent())
+                && node.checks().stream()
+                        .anyMatch(check -> ShownChecks.id(check).equals(Nodes.CHECK)
+                                && !check.path("Status").asText().equals("critical"));
+    }
+
+    private void addStrings(ObjectNode details, String stored, String field) {
+        if (!Json.field(body, field).isMissingNode()) {
+            details.set(stored, Json.object(new TreeMap<>(Json.texts(body, field))));
+        }
+    }
+
+    private @Nullable InstanceEdit serviceEdit(CatalogNode node, boolean mayRecord) {
+        JsonNode service = Json.part(body, "Service");
+        if (Json.isZero(service)) {
+            return null;
+        }
+        registrar.ask().requireOwnScope(service);
+        Instance.Builder definition = Registration.ofCatalog(service, name, node.address()).toBuilder();
+        if (mayRecord || places.record(name) != null) {
+            definition.removeAdapterFields(Instances.CONSUL_NODE_ADDRESS);
+        } else if (!node.details().isMissingNode()) {
+            definition.putAdapterFields(StoredFields.NODE, node.details().toString());
+        }
+        return InstanceEdit.replacing(definition.build(), places.catalogPredecessors(definition.build()));
+    }
+
+    private InstanceEdit existingService(String id) {
+        return InstanceEdit.of(withId(id).stream()
+                .findFirst()
+                .orElseThrow(() -> ConsulException.badRequest("Missing service registration: ServiceID "
+                        + Json.shown(id) + " is not on node " + Json.shown(name))));
+    }
+
+    /** The instances with an id on the node. If teams use the same id there, the caller means its own. */
+    private List<KnownInstance> withId(String id) {
+        return preferWritable(places.on(name).stream()
+                .filter(known -> known.registered().getId().equalsIgnoreCase(id))
+                .toList());
+    }
+
+    private List<KnownInstance> preferWritable(List<KnownInstance> found) {
+        List<KnownInstance> own = found.stream().filter(places::mayWrite).toList();
+        return own.isEmpty() ? found : own;
+    }
+
+    /** Edits for the other instances that use the node's address, if that has changed. */
+    private Stream<InstanceEdit> followers(CatalogNode node, Set<String> except) {
+        return places.on(name).stream()
+                .filter(known -> !Instances.hasOwnAddress(known.registered())
+                        && !known.registered().getAddress().equals(node.address())
+                        && StoredFields.source(known.registered()).equals(StoredFields.CATALOG)
+                        && !except.contains(known.registered().getId())
+                        && places.mayWrite(known))
+                .map(known -> {
+                    InstanceEdit edit = InstanceEdit.of(known);
+                    edit.setAddress(node.address());
+                    return edit;
+                });
+    }
+
+    /** A node that is registered under a new name with the same id has been renamed. Consul removes the old one with its services. */
+    private List<String> formerNames(CatalogNode node) {
+        KnownService nodes = places.services().nodes(places.namespace());
+        if (nodes == null || !node.details().has("ID")) {
+            return List.of();
+        }
+        return nodes.instances().stream()
+                .filter(state -> state.getInstance()
+                        .getAdapterFieldsOrDefault(StoredFields.NODE, "")
+                        .contains(node.id()))
+                .map(CatalogNode::of)
+                .filter(other -> other.id().equals(node.id()) && !other.name().equalsIgnoreCase(name))
+                .map(CatalogNode::name)
+                .toList();
+    }
+
+    private CompletableFuture<?> remove() {
+        String service = Json.text(body, "ServiceID");
+        String check = Json.text(body, "CheckID");
+        if (!service.isEmpty()) {
+            return Registrar.each(withId(service), registrar::deregister);
+        }
+        if (check.isEmpty()) {
+            return removeNode(name);
+        }
+        List<KnownInstance> owners = Stream.concat(Stream.ofNullable(places.record(name)), places.on(name).stream())
+                .filter(known -> ShownChecks.of(known.state()).stream()
+                        .anyMatch(shown -> ShownChecks.id(shown).equalsIgnoreCase(check)))
+                .toList();
+        return Registrar.each(preferWritable(owners), owner -> registrar.removeCheck(owner, check));
+    }
+
+    /** The record goes last, so that no instance is served without the checks of its node. */
+    private CompletableFuture<?> removeNode(String node) {
+        List<KnownInstance> instances = places.on(node);
+        KnownInstance record = places.record(node);
+        boolean withRecord = record != null && (instances.isEmpty() || places.mayWrite(record));
+        return Registrar.each(instances, registrar::deregister)
+                .thenCompose(done -> Registrar.each(
+                        Stream.ofNullable(withRecord ? record : null).toList(), registrar::deregister));
+    }
+}

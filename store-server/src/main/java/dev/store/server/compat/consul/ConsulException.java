@@ -1,0 +1,53 @@
+package dev.store.server.compat.consul;
+
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.error.StoreException;
+
+/** An answer that is an error, in Consul's form: a status and a line of text. */
+final class ConsulException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final int status;
+
+    ConsulException(int status, String text) {
+        super(text, null, false, false);
+        this.status = status;
+    }
+
+    static ConsulException badRequest(String text) {
+        return new ConsulException(400, text);
+    }
+
+    static ConsulException notFound(String text) {
+        return new ConsulException(404, text);
+    }
+
+    int status() {
+        return status;
+    }
+
+    String text() {
+        return String.valueOf(getMessage());
+    }
+
+    /** What clients of Consul are told of any failure: they decide by status and text whether to try again. */
+    static ConsulException of(Throwable failure) {
+        Throwable cause = GrpcErrors.unwrap(failure);
+        if (cause instanceof ConsulException known) {
+            return known;
+        }
+        StoreException error = GrpcErrors.fromGrpc(cause);
+        String text = String.valueOf(error.getMessage());
+        return switch (error.code()) {
+            case NO_LEADER -> new ConsulException(500, "No cluster leader");
+            case UNAUTHENTICATED -> new ConsulException(403, "ACL not found: " + text);
+            case PERMISSION_DENIED -> new ConsulException(403, "Permission denied: " + text);
+            case TOO_LARGE -> new ConsulException(413, text);
+            case INVALID_ARGUMENT, DUPLICATE_KEY -> badRequest(text);
+            case INSTANCE_NOT_FOUND, CHECK_NOT_FOUND -> notFound(text);
+            case OVERLOADED, QUOTA_EXCEEDED, QUOTA_RATE, LOGIN_SLOWED -> new ConsulException(429, text);
+            case INTERNAL -> new ConsulException(500, "internal error; the member's log has more");
+            default -> new ConsulException(500, text);
+        };
+    }
+}

@@ -1,0 +1,28 @@
+package dev.store.server.compat.consul;
+
+import dev.store.raft.access.ConsulKeys;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Face;
+import dev.store.server.core.module.Ports;
+import dev.store.server.core.records.KnownServices;
+
+/** Consul's HTTP API. */
+public final class ConsulFace implements Face {
+    private final KnownServices services;
+
+    public ConsulFace(KnownServices services) {
+        this.services = services;
+    }
+
+    @Override
+    public void open(Core core, Ports ports) {
+        LocalMember member = new LocalMember(core);
+        SessionMonitor monitor = new SessionMonitor(core, new SessionInvalidator(core, services, member));
+        monitor.start(services);
+        ports.http()
+                .add((routes, store) -> routes.addBelow(
+                        "/v1/",
+                        ConsulKeys.INTERFACE,
+                        new ConsulService(new Backend(store, core, services), member, monitor, ConsulRoutes.all())));
+    }
+}

@@ -1,0 +1,82 @@
+package dev.store.server.compat.consul;
+
+import com.linecorp.armeria.common.HttpMethod;
+import dev.store.server.core.http.PermissionChecks;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The paths below {@code /v1/}, and who answers them. One that ends with a slash stands for all below it. */
+final class ConsulRoutes {
+    /** Answers the requests of a path. */
+    @FunctionalInterface
+    interface Handler {
+        CompletableFuture<Answer> answer(Ask ask);
+    }
+
+    record Route(Set<HttpMethod> methods, Handler handler) {}
+
+    /** @param rest what follows the path of the route */
+    record Found(Route route, String rest) {}
+
+    private final Map<String, Route> routes = new HashMap<>();
+
+    static ConsulRoutes all() {
+        ConsulRoutes routes = new ConsulRoutes();
+        new KeyRoutes().add(routes);
+        new SessionRoutes().add(routes);
+        new StatusRoutes().add(routes);
+        new CatalogRoutes().add(routes);
+        new AgentRoutes().add(routes);
+        return routes;
+    }
+
+    ConsulRoutes get(String path, Handler handler) {
+        return add(path, EnumSet.of(HttpMethod.GET), handler);
+    }
+
+    /** A route that anyone may request, because its responses hold no stored data. */
+    ConsulRoutes getPublic(String path, Handler handler) {
+        return get(path, ask -> {
+            PermissionChecks.declarePublic(ask.context());
+            return handler.answer(ask);
+        });
+    }
+
+    ConsulRoutes put(String path, Handler handler) {
+        return add(path, EnumSet.of(HttpMethod.PUT), handler);
+    }
+
+    ConsulRoutes add(String path, Set<HttpMethod> methods, Handler handler) {
+        routes.put(path, new Route(methods, handler));
+        return this;
+    }
+
+    /** All routes by their paths. */
+    Map<String, Route> routes() {
+        return Collections.unmodifiableMap(routes);
+    }
+
+    /** The route of a path, which may have more after it if the route ends with a slash. */
+    @Nullable
+    Found find(String path) {
+        Route exact = routes.get(path);
+        if (exact != null) {
+            return new Found(exact, "");
+        }
+        // The longest route that fits; none has more than four parts.
+        Found fitting = null;
+        int slash = path.indexOf('/');
+        for (int parts = 0; slash >= 0 && parts < 4; parts++) {
+            String prefix = path.substring(0, slash + 1);
+            Route route = routes.get(prefix);
+            fitting = route == null ? fitting : new Found(route, path.substring(prefix.length()));
+            slash = path.indexOf('/', slash + 1);
+        }
+        return fitting;
+    }
+}

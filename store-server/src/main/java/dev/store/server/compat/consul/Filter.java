@@ -1,0 +1,156 @@
+package dev.store.server.compat.consul;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.re2j.Pattern;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.StreamSupport;
+
+/** What {@code ?filter=} demands of the objects of a response, such as {@code Service.Meta.zone == "a" and "web" in Service.Tags}. */
+final class Filter implements Predicate<JsonNode> {
+    private static final Set<String> TRUE = Set.of("1", "t", "T", "true", "TRUE", "True");
+    private static final Set<String> FALSE = Set.of("0", "f", "F", "false", "FALSE", "False");
+
+    private final Predicate<JsonNode> test;
+
+    Filter(Predicate<JsonNode> test) {
+        this.test = test;
+    }
+
+    /** The filter of a request for objects of a type; one that accepts everything if the request has none. */
+    static Filter of(Ask ask, FilterType type) {
+        String text = ask.params().text("filter");
+        return text.isBlank() ? new Filter(object -> true) : new FilterParser(text, type).parse();
+    }
+
+    @Override
+    public boolean test(JsonNode object) {
+        return test.test(object);
+    }
+
+    /**
+     * Names values of an object. A selector that goes through a list matches if any element does, also with a negated operator:
+     * {@code Checks.Status != passing} finds the services with a check that does not pass.
+     */
+    static final class Selector {
+        private final List<String> path;
+
+        /** The type at each depth, from the object to the selected value. */
+        private final List<FilterType> types = new ArrayList<>();
+
+        /** Fails if the type has no such value. */
+        Selector(List<String> path, FilterType root) {
+            this.path = List.copyOf(path);
+            FilterType type = root;
+            types.add(type);
+            for (String name : path) {
+                type = type.select(name);
+                if (type == null) {
+                    throw invalid("Selector " + shown() + " is not valid");
+                }
+                types.add(type);
+            }
+        }
+
+        private FilterType.Kind kind() {
+            return types.get(path.size()).kind();
+        }
+
+        Predicate<JsonNode> equalTo(String value, boolean negated) {
+            Predicate<JsonNode> equal =
+                    switch (kind()) {
+                        case STRING -> found -> found.asText("").equals(value);
+                        case INT -> {
+                            long number = number(value);
+                            yield found -> found.asLong() == number;
+                        }
+                        case BOOL -> {
+                            if (!TRUE.contains(value) && !FALSE.contains(value)) {
+                                throw wrongValue(value);
+                            }
+                            yield found -> found.asBoolean() == TRUE.contains(value);
+                        }
+                        case STRUCT, MAP, LIST -> throw wrongOperator("==");
+                    };
+            return match(equal, false, negated);
+        }
+
+        private long number(String value) {
+            try {
+                return Long.decode(value);
+            } catch (NumberFormatException e) {
+                throw wrongValue(value);
+            }
+        }
+
+        /** Whether a list has an element, a map has a key, or a string has a substring. */
+        Predicate<JsonNode> contains(String value, boolean negated) {
+            Predicate<JsonNode> has =
+                    switch (kind()) {
+                        case STRING -> found -> found.asText("").contains(value);
+                        case MAP -> found -> found.has(value);
+                        case LIST -> {
+                            if (!FilterType.STRING.equals(types.get(path.size()).element())) {
+                                throw wrongOperator("in");
+                            }
+                            yield found ->
+                                    any(found, element -> element.asText().equals(value));
+                        }
+                        case INT, BOOL, STRUCT -> throw wrongOperator("in");
+                    };
+            return match(has, false, negated);
+        }
+
+        Predicate<JsonNode> matches(Pattern pattern, boolean negated) {
+            if (kind() != FilterType.Kind.STRING) {
+                throw wrongOperator("matches");
+            }
+            return match(found -> pattern.matcher(found.asText("")).find(), false, negated);
+        }
+
+        Predicate<JsonNode> isEmpty(boolean negated) {
+            return switch (kind()) {
+                case STRING -> match(found -> found.asText("").isEmpty(), true, negated);
+                case MAP, LIST -> match(JsonNode::isEmpty, true, negated);
+                case INT, BOOL, STRUCT -> throw wrongOperator("is empty");
+            };
+        }
+
+        /** @param absent the result of the operator, before negation, if a map lacks the selected key */
+        private Predicate<JsonNode> match(Predicate<JsonNode> operator, boolean absent, boolean negated) {
+            Predicate<JsonNode> test = negated ? operator.negate() : operator;
+            for (int depth = path.size() - 1; depth >= 0; depth--) {
+                String name = path.get(depth);
+                Predicate<JsonNode> inner = test;
+                test = switch (types.get(depth).kind()) {
+                    case MAP -> value -> value.has(name) ? inner.test(value.path(name)) : absent != negated;
+                    case LIST -> value -> any(value, element -> inner.test(element.path(name)));
+                    default -> value -> inner.test(value.path(name));
+                };
+            }
+            return test;
+        }
+
+        private static boolean any(JsonNode list, Predicate<JsonNode> test) {
+            return StreamSupport.stream(list.spliterator(), false).anyMatch(test);
+        }
+
+        private String shown() {
+            return Json.shown(String.join(".", path));
+        }
+
+        private ConsulException wrongOperator(String operator) {
+            return invalid("Invalid match operator \"" + operator + "\" for selector " + shown());
+        }
+
+        private ConsulException wrongValue(String value) {
+            return invalid("Failed to coerce value " + Json.shown(value) + " for selector " + shown());
+        }
+
+        private static ConsulException invalid(String reason) {
+            return ConsulException.badRequest("Failed to create boolean expression evaluator: " + reason);
+        }
+    }
+}

@@ -1,0 +1,253 @@
+package dev.store.server.compat.consul;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.POJONode;
+import com.linecorp.armeria.common.HttpData;
+import dev.store.server.core.http.JsonFault;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.StreamSupport;
+
+/** JSON as Go programs read it: names of fields in any case, {@code null} for whatever is not said. */
+final class Json {
+    private static final int MAX_DEPTH = 32;
+    private static final int SHOWN_CHARACTERS = 100;
+    private static final ObjectMapper MAPPER = new ObjectMapper(JsonFactory.builder()
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxNestingDepth(MAX_DEPTH)
+                            .build())
+                    .build())
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+    private Json() {}
+
+    static ObjectNode object() {
+        return MAPPER.createObjectNode();
+    }
+
+    static ArrayNode array() {
+        return MAPPER.createArrayNode();
+    }
+
+    /** A list of texts. */
+    static ArrayNode array(Iterable<String> texts) {
+        ArrayNode array = array();
+        texts.forEach(array::add);
+        return array;
+    }
+
+    /** A list that is only to be written: each element is made when it is its turn, as a tree takes several times its text. */
+    static <T> JsonNode each(Iterable<T> elements, Function<T, JsonNode> form) {
+        Iterable<JsonNode> lazy = () ->
+                StreamSupport.stream(elements.spliterator(), false).map(form).iterator();
+        return new POJONode(lazy);
+    }
+
+    /** An object of texts. */
+    static ObjectNode object(Map<String, String> texts) {
+        ObjectNode object = object();
+        texts.forEach(object::put);
+        return object;
+    }
+
+    /** The object in the body of a request; one with nothing in it if there is no body. */
+    static JsonNode read(HttpData body) {
+        JsonNode read = any(body);
+        if (read.isMissingNode()) {
+            return object();
+        }
+        if (!read.isObject()) {
+            throw ConsulException.badRequest("Request decode failed: " + safe(read.toString()) + " (expected: object)");
+        }
+        return read;
+    }
+
+    /** The list in the body of a request; fails if there is no body. */
+    static JsonNode readList(HttpData body) {
+        JsonNode read = any(body);
+        if (!read.isArray() && (body.isEmpty() || !read.isMissingNode())) {
+            throw ConsulException.badRequest("Failed to parse body: expected an array of operations");
+        }
+        return read;
+    }
+
+    /** What is in the body of a request; a missing node if that is nothing, or null. */
+    private static JsonNode any(HttpData body) {
+        try {
+            JsonNode read = MAPPER.readTree(body.array());
+            return read.isNull() ? MissingNode.getInstance() : read;
+        } catch (JsonProcessingException e) {
+            throw ConsulException.badRequest("Request decode failed: " + JsonFault.reason(e));
+        } catch (IOException e) {
+            throw ConsulException.badRequest("Request decode failed");
+        }
+    }
+
+    static byte[] write(JsonNode node, boolean pretty) {
+        try {
+            return pretty
+                    ? MAPPER.writerWithDefaultPrettyPrinter().writeValueAsBytes(node)
+                    : MAPPER.writeValueAsBytes(node);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("an answer cannot be written as JSON", e);
+        }
+    }
+
+    /** A field by its name in any case, with or without underscores; a missing node if it is not there or null. */
+    static JsonNode field(JsonNode object, String name) {
+        JsonNode exact = object.path(name);
+        if (!exact.isMissingNode()) {
+            return exact.isNull() ? MissingNode.getInstance() : exact;
+        }
+        for (Map.Entry<String, JsonNode> field : object.properties()) {
+            if (!field.getValue().isNull() && field.getKey().replace("_", "").equalsIgnoreCase(name)) {
+                return field.getValue();
+            }
+        }
+        return MissingNode.getInstance();
+    }
+
+    /** A text; empty if it is not said. */
+    static String text(JsonNode object, String name) {
+        JsonNode value = field(object, name);
+        if (!value.isMissingNode() && !value.isTextual()) {
+            throw wrong(name, value, "string");
+        }
+        return value.asText("");
+    }
+
+    /** A boolean; false if it is missing. */
+    static boolean flag(JsonNode object, String name) {
+        JsonNode value = field(object, name);
+        if (!value.isMissingNode() && !value.isBoolean()) {
+            throw wrong(name, value, "bool");
+        }
+        return value.asBoolean(false);
+    }
+
+    /** A duration as a Go string or in nanoseconds; zero if it is missing. */
+    static Duration duration(JsonNode object, String name) {
+        JsonNode given = field(object, name);
+        if (given.isMissingNode() || (given.isTextual() && given.asText().isEmpty())) {
+            return Duration.ZERO;
+        }
+        Duration duration = given.isTextual()
+                ? GoDuration.parse(given.asText())
+                : given.canConvertToLong() && given.asLong() >= 0 ? Duration.ofNanos(given.asLong()) : null;
+        if (duration == null) {
+            throw ConsulException.badRequest("Request decode failed: " + name + ": invalid duration "
+                    + safe(given.toString()) + " (expected: a duration such as \"10s\")");
+        }
+        return duration;
+    }
+
+    /** Field names, separated by spaces, in the form that {@link #requireKnown} takes. */
+    static Set<String> names(String names) {
+        return Set.of(names.toLowerCase(Locale.ROOT).split(" "));
+    }
+
+    /**
+     * Fails if an object has a field that the route does not implement. A field with an empty value asks for nothing, so it passes:
+     * clients of newer Consul versions send many of those.
+     */
+    static void requireKnown(JsonNode object, Set<String> known) {
+        for (Map.Entry<String, JsonNode> field : object.properties()) {
+            if (!known.contains(field.getKey().replace("_", "").toLowerCase(Locale.ROOT))
+                    && !isZero(field.getValue())) {
+                throw ConsulException.badRequest("Request decode failed: json: unknown field " + shown(field.getKey())
+                        + "; Store does not support it here, so leave it out");
+            }
+        }
+    }
+
+    /** Whether a value is Go's zero value, or an object of nothing else. */
+    static boolean isZero(JsonNode value) {
+        if (value.isObject()) {
+            return value.properties().stream().allMatch(field -> isZero(field.getValue()));
+        }
+        return switch (value.getNodeType()) {
+            case STRING -> value.asText().isEmpty();
+            case NUMBER -> value.asDouble() == 0;
+            case BOOLEAN -> !value.asBoolean();
+            default -> value.isEmpty();
+        };
+    }
+
+    /** A whole number; 0 if it is not said. */
+    static int number(JsonNode object, String name) {
+        JsonNode value = field(object, name);
+        if (!value.isMissingNode() && !(value.isIntegralNumber() && value.canConvertToInt())) {
+            throw wrong(name, value, "int");
+        }
+        return value.asInt(0);
+    }
+
+    /** An object; one with nothing in it if it is not said. */
+    static JsonNode part(JsonNode object, String name) {
+        JsonNode value = field(object, name);
+        if (value.isMissingNode()) {
+            return object();
+        }
+        if (!value.isObject()) {
+            throw wrong(name, value, "object");
+        }
+        return value;
+    }
+
+    /** A list; an empty one if it is not said. */
+    static JsonNode list(JsonNode object, String name) {
+        JsonNode value = field(object, name);
+        if (value.isMissingNode()) {
+            return array();
+        }
+        if (!value.isArray()) {
+            throw wrong(name, value, "array");
+        }
+        return value;
+    }
+
+    /** An object of texts. */
+    static Map<String, String> texts(JsonNode object, String name) {
+        Map<String, String> texts = new LinkedHashMap<>();
+        for (Map.Entry<String, JsonNode> entry : part(object, name).properties()) {
+            if (!entry.getValue().isNull() && !entry.getValue().isTextual()) {
+                throw wrong(name + "." + entry.getKey(), entry.getValue(), "string");
+            }
+            texts.put(
+                    entry.getKey(),
+                    entry.getValue().isNull() ? "" : entry.getValue().textValue());
+        }
+        return texts;
+    }
+
+    static ConsulException wrong(String name, JsonNode value, String expected) {
+        return ConsulException.badRequest(
+                "Request decode failed: " + name + ": " + safe(value.toString()) + " (expected: " + expected + ")");
+    }
+
+    /** What a caller has sent, shortened and without what moves a cursor. */
+    static String shown(String text) {
+        return "\"" + safe(text) + "\"";
+    }
+
+    private static String safe(String text) {
+        StringBuilder safe = new StringBuilder();
+        text.codePoints()
+                .limit(SHOWN_CHARACTERS)
+                .forEach(point -> safe.appendCodePoint(Character.isISOControl(point) ? '?' : point));
+        return safe.append(text.length() > SHOWN_CHARACTERS ? "…" : "").toString();
+    }
+}

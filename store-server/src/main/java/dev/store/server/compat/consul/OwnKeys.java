@@ -1,0 +1,102 @@
+package dev.store.server.compat.consul;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
+import dev.store.api.v1.KeySelector;
+import dev.store.api.v1.KeySpan;
+import dev.store.raft.access.ConsulKeys;
+import java.util.stream.Stream;
+
+/**
+ * The companion keys that hold a key's flags and lock state. They sort right after the key, so that one range or watch covers them
+ * all. A permission on the key applies to them, see {@link ConsulKeys}.
+ */
+final class OwnKeys {
+    /** Where sessions are told of. */
+    static final ByteString SESSIONS = ConsulKeys.SESSIONS;
+
+    private static final ByteString MARK = ConsulKeys.MARK;
+    private static final ByteString META = MARK.concat(ByteString.copyFromUtf8("meta"));
+    private static final ByteString HOLDER = MARK.concat(ByteString.copyFromUtf8("holder"));
+    private static final ByteString DELAY = MARK.concat(ByteString.copyFromUtf8("delay"));
+    private static final ByteString END = ByteString.copyFromUtf8("\0consul0");
+
+    private OwnKeys() {}
+
+    /** Flags, and how often the key was locked. */
+    static ByteString meta(ByteString key) {
+        return key.concat(META);
+    }
+
+    /** The session that holds the key; ends with it. */
+    static ByteString holder(ByteString key) {
+        return key.concat(HOLDER);
+    }
+
+    /** Keeps others from the key until some time after its holder has ended. */
+    static ByteString delay(ByteString key) {
+        return key.concat(DELAY);
+    }
+
+    static boolean isMeta(ByteString key) {
+        return key.endsWith(META);
+    }
+
+    static boolean isHolder(ByteString key) {
+        return key.endsWith(HOLDER);
+    }
+
+    static boolean isDelay(ByteString key) {
+        return key.endsWith(DELAY);
+    }
+
+    /** The key that one of these stands behind. */
+    static ByteString of(ByteString own) {
+        return own.substring(0, own.size() - (isMeta(own) ? META : isHolder(own) ? HOLDER : DELAY).size());
+    }
+
+    /** Whether callers never see a key. */
+    static boolean isHidden(ByteString key) {
+        return key.startsWith(SESSIONS) || isMeta(key) || isHolder(key) || isDelay(key);
+    }
+
+    /** A key and its three companion keys. */
+    static Stream<ByteString> withCompanions(ByteString key) {
+        return Stream.of(key, meta(key), holder(key), delay(key));
+    }
+
+    /** Fails for a reserved key, and for one that is too long to have companion keys. */
+    static void check(ByteString key) {
+        if (isHidden(key)) {
+            throw ConsulException.badRequest("Key name is reserved");
+        }
+        int most = Limits.KEY_BYTES - HOLDER.size();
+        if (key.size() > most) {
+            throw ConsulException.badRequest("Key name: " + key.size() + " bytes (expected: at most " + most + ")");
+        }
+    }
+
+    /** A key with all that stands behind it. */
+    static KeySelector withKey(ByteString key) {
+        return span(key, key.concat(END));
+    }
+
+    /** What stands behind a key. */
+    static KeySelector behind(ByteString key) {
+        return span(key.concat(MARK), key.concat(END));
+    }
+
+    static KeySelector only(ByteString key) {
+        return KeySelector.newBuilder().setKey(key).build();
+    }
+
+    static KeySelector prefix(ByteString prefix) {
+        return KeySelector.newBuilder().setPrefix(prefix).build();
+    }
+
+    private static KeySelector span(ByteString start, ByteString end) {
+        return KeySelector.newBuilder()
+                .setSpan(KeySpan.newBuilder().setStart(start).setEnd(end))
+                .build();
+    }
+}

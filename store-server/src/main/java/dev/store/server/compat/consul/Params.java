@@ -1,0 +1,91 @@
+package dev.store.server.compat.consul;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The parameters of a request; those without a value, such as {@code ?recurse}, are flags. */
+final class Params {
+    private final Map<String, List<String>> values = new HashMap<>();
+
+    /** @param query what follows the question mark; null if there is none */
+    Params(@Nullable String query) {
+        if (query == null || query.isEmpty()) {
+            return;
+        }
+        for (String part : query.split("&", -1)) {
+            int equals = part.indexOf('=');
+            String name = Percent.text(equals < 0 ? part : part.substring(0, equals));
+            String value = equals < 0 ? "" : Percent.text(part.substring(equals + 1));
+            values.computeIfAbsent(name, key -> new ArrayList<>(1)).add(value);
+        }
+    }
+
+    /** Whether a parameter is there, whatever it says. */
+    boolean has(String name) {
+        return values.containsKey(name);
+    }
+
+    /** The first value; empty if there is none. */
+    String text(String name) {
+        return values.getOrDefault(name, List.of("")).get(0);
+    }
+
+    List<String> texts(String name) {
+        return values.getOrDefault(name, List.of());
+    }
+
+    /** Whether something is wanted: {@code ?passing}, {@code ?passing=1}, but not {@code ?passing=false}. */
+    boolean isTrue(String name) {
+        return has(name)
+                && switch (text(name)) {
+                    case "", "1", "t", "T", "true", "TRUE", "True" -> true;
+                    case "0", "f", "F", "false", "FALSE", "False" -> false;
+                    default -> throw ConsulException.badRequest("Invalid value for ?" + name);
+                };
+    }
+
+    /** A number without sign; null if the parameter is not there. One without a value is wrong: it was meant to say something. */
+    @Nullable
+    Long unsigned(String name) {
+        if (!has(name)) {
+            return null;
+        }
+        String text = text(name);
+        try {
+            return Long.parseUnsignedLong(text);
+        } catch (NumberFormatException e) {
+            throw ConsulException.badRequest("Invalid " + name + ": " + Json.shown(text) + " is no number");
+        }
+    }
+
+    /** The index that a caller has seen; 0 for one who does not wait. */
+    long index() {
+        String text = text("index");
+        if (text.isEmpty()) {
+            return 0;
+        }
+        try {
+            // Spring says -1 for none.
+            return Math.max(0, Long.parseLong(text));
+        } catch (NumberFormatException e) {
+            throw ConsulException.badRequest("Invalid index");
+        }
+    }
+
+    /** A duration as Go writes it; null if there is none. */
+    @Nullable
+    Duration duration(String name) {
+        String text = text(name);
+        if (text.isEmpty()) {
+            return null;
+        }
+        return Objects.requireNonNullElseGet(GoDuration.parse(text), () -> {
+            throw ConsulException.badRequest("Invalid " + name + " time");
+        });
+    }
+}

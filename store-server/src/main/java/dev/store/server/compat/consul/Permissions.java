@@ -1,0 +1,71 @@
+package dev.store.server.compat.consul;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.KeySelector;
+import dev.store.raft.Caller;
+import dev.store.raft.access.Demand;
+import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.Rights;
+import dev.store.server.core.records.Instances;
+import java.util.List;
+
+/**
+ * The permissions of one request's caller. Routes use them to choose calls that the caller may make, and to filter what they read
+ * from this member's memory.
+ *
+ * @param caller in the namespace of the request
+ * @param granted what the caller's roles allow; everything if access control is off. Calls are chosen by this, so that observe mode
+ *     sees the same calls as enforce mode
+ * @param enforced what is enforced; everything unless the mode is enforce. Responses are filtered by this
+ */
+record Permissions(Caller caller, Rights granted, Rights enforced) {
+    /** The namespace of the request, never empty. */
+    String namespace() {
+        return caller.namespace();
+    }
+
+    /** A key and its companion keys: one span if the caller's permissions cover it, otherwise the two parts. */
+    List<KeySelector> selectors(ByteString key) {
+        KeySelector whole = OwnKeys.withKey(key);
+        KeySelector alone = OwnKeys.only(key);
+        boolean reads = mayRead(alone);
+        boolean writes = mayWrite(alone);
+        return (reads || writes) && reads == mayRead(whole) && writes == mayWrite(whole)
+                ? List.of(whole)
+                : List.of(alone, OwnKeys.behind(key));
+    }
+
+    boolean mayRead(KeySelector keys) {
+        return granted.allows(Demand.read(AccessKind.ACCESS_KIND_KEYS, namespace(), NameSpan.of(keys)));
+    }
+
+    boolean mayWrite(KeySelector keys) {
+        return granted.allows(Demand.write(AccessKind.ACCESS_KIND_KEYS, namespace(), NameSpan.of(keys)));
+    }
+
+    /** Whether a response may show these keys. */
+    boolean isShown(KeySelector keys) {
+        return enforced.allows(Demand.read(AccessKind.ACCESS_KIND_KEYS, namespace(), NameSpan.of(keys)));
+    }
+
+    /** Whether an action on a service would pass. */
+    boolean allows(AccessAction action, String service) {
+        return enforced.allows(
+                new Demand(List.of(action), AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameSpan.of(service)));
+    }
+
+    boolean mayWriteNodes() {
+        return granted.allows(Demand.write(AccessKind.ACCESS_KIND_SERVICES, namespace(), NameSpan.of(Instances.NODES)));
+    }
+
+    boolean mayReadAllServices() {
+        return granted.allows(Demand.read(AccessKind.ACCESS_KIND_SERVICES, namespace(), NameSpan.ALL));
+    }
+
+    /** Whether the caller may know that a service exists. */
+    boolean knows(String service) {
+        return enforced.allows(Demand.any(AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameSpan.of(service)));
+    }
+}

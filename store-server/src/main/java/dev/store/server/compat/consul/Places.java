@@ -1,0 +1,149 @@
+package dev.store.server.compat.consul;
+
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceRef;
+import dev.store.api.v1.InstanceState;
+import dev.store.server.core.records.Instances;
+import dev.store.server.core.records.KnownInstance;
+import dev.store.server.core.records.KnownServices;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the instance that a caller means when it names only the id of a service or check, as Consul's clients do. It is the newest one
+ * on the caller's host, or else the only one that an agent could have. Instances of services on which the caller has no permission are
+ * ignored, so a foreign id looks like an unknown one.
+ *
+ * @param services this member's view, which has reached the revision of a linearizable read
+ * @param host the caller's address, which is the name of its node
+ */
+record Places(KnownServices services, Permissions permissions, String host, long revision, DepartedIds departed) {
+    private static final List<String> IMPLIED_CHECKS = List.of("service:", "_service_maintenance:");
+
+    String namespace() {
+        return permissions.namespace();
+    }
+
+    boolean mayWrite(KnownInstance known) {
+        return permissions.allows(
+                AccessAction.ACCESS_ACTION_WRITE, known.registered().getService());
+    }
+
+    /** The instances on a node that the caller may know of. */
+    List<KnownInstance> on(String node) {
+        return services.onHost(namespace(), node).stream()
+                .filter(known -> permissions.knows(known.registered().getService()))
+                .toList();
+    }
+
+    /** The record of a node; null if it has none. */
+    @Nullable
+    KnownInstance record(String node) {
+        return services.node(namespace(), node);
+    }
+
+    /** A node as the caller can see it; null if there is none. The caller's own node always exists. */
+    @Nullable
+    CatalogNode node(String name) {
+        CatalogNode found = CatalogNode.find(services, namespace(), name, permissions::knows);
+        return found == null && name.equals(host) ? CatalogNode.ofHost(host) : found;
+    }
+
+    /** Whether the agent on a host would list an instance as its own. */
+    static boolean isOwn(InstanceState state, String host) {
+        Instance instance = state.getInstance();
+        return switch (StoredFields.source(instance)) {
+            case StoredFields.AGENT -> Instances.host(instance).equals(host);
+            case StoredFields.CATALOG -> false;
+            default -> state.getFromAddress().equals(host) || instance.getNode().equals(host);
+        };
+    }
+
+    /** The instances that a registration at the agent replaces: those that the caller's host registered under the same id. */
+    List<KnownInstance> predecessors(Instance instance) {
+        return withSameId(
+                instance, known -> isOwn(known.state(), host) && StoredFields.isFromAgent(known.registered()));
+    }
+
+    /** The instances that a registration in the catalog replaces. Other interfaces use one id in many services of a node. */
+    List<KnownInstance> catalogPredecessors(Instance instance) {
+        return withSameId(
+                instance,
+                known -> Instances.host(known.registered()).equalsIgnoreCase(instance.getNode())
+                        && StoredFields.isFromConsul(known.registered()));
+    }
+
+    private List<KnownInstance> withSameId(Instance instance, Predicate<KnownInstance> same) {
+        InstanceRef ref = Instances.ref(instance);
+        return services.withId(namespace(), instance.getId()).stream()
+                .filter(known -> Instances.ref(known.registered()).equals(ref) || (mayWrite(known) && same.test(known)))
+                .toList();
+    }
+
+    /** The instance with an id; fails if there is none. The caller may lack the permission for the action. */
+    KnownInstance service(String id, AccessAction action) {
+        return pick(services.withId(namespace(), id), action)
+                .orElseThrow(() -> ConsulException.notFound("Unknown service ID " + Json.shown(id)
+                        + ". Ensure that the service ID is passed, not the service name."));
+    }
+
+    /** The instance or node record that has a check; fails if there is none. */
+    KnownInstance ownerOf(String check) {
+        KnownInstance node = record(host);
+        // A caller that cannot change the node may have a check of the same id on its service.
+        Optional<KnownInstance> ofNode = Optional.ofNullable(node).filter(known -> has(known, check));
+        List<KnownInstance> candidates = anyWith(check);
+        return ofNode.filter(this::mayWrite)
+                .or(() -> pick(candidates, AccessAction.ACCESS_ACTION_WRITE)
+                        .filter(known -> ofNode.isEmpty() || isOwn(known.state(), host)))
+                .or(() -> ofNode)
+                .orElseThrow(() -> ConsulException.notFound("Unknown check ID " + Json.shown(check)
+                        + ". Ensure that the check ID is passed, not the check name."));
+    }
+
+    private List<KnownInstance> anyWith(String check) {
+        Stream<KnownInstance> implied = IMPLIED_CHECKS.stream()
+                .filter(check::startsWith)
+                .flatMap(prefix -> services.withId(namespace(), check.substring(prefix.length())).stream())
+                .filter(known -> !defines(known, check) && has(known, check));
+        return Stream.concat(services.withCheck(namespace(), StoredFields.checkName(check)).stream(), implied)
+                .toList();
+    }
+
+    /** Whether Consul's API shows a check with this id, which may stand for heartbeats or maintenance. */
+    static boolean has(KnownInstance known, String check) {
+        return ShownChecks.of(known.state()).stream()
+                .anyMatch(shown -> ShownChecks.id(shown).equals(check));
+    }
+
+    static boolean defines(KnownInstance known, String check) {
+        String name = StoredFields.checkName(check);
+        return known.registered().getChecksList().stream()
+                .anyMatch(each -> each.getName().equals(name));
+    }
+
+    private Optional<KnownInstance> pick(List<KnownInstance> candidates, AccessAction action) {
+        return among(candidates, service -> permissions.allows(action, service))
+                .or(() -> among(candidates, permissions::knows));
+    }
+
+    private Optional<KnownInstance> among(List<KnownInstance> candidates, Predicate<String> visible) {
+        List<KnownInstance> fitting = candidates.stream()
+                .filter(known -> !StoredFields.source(known.registered()).equals(StoredFields.CATALOG))
+                .filter(known -> visible.test(known.registered().getService()))
+                .toList();
+        Optional<KnownInstance> own = fitting.stream()
+                .filter(known -> isOwn(known.state(), host))
+                .max(Comparator.comparingLong(known -> known.state().getModRevision()));
+        return own.isPresent() || fitting.size() != 1
+                ? own
+                : Optional.of(fitting.get(0))
+                        .filter(only -> !departed.contains(
+                                namespace(), host, only.registered().getId()));
+    }
+}

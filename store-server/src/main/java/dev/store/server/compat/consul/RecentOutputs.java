@@ -1,0 +1,62 @@
+package dev.store.server.compat.consul;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import dev.store.api.v1.CheckState;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceState;
+import dev.store.server.core.records.Instances;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The outputs that checks last reported to this member. While the status stays the same, the registry replicates a new output only now
+ * and then. Consul's agent does that too, but shows the newest one on its own routes, and so does this member. Thread-safe.
+ */
+final class RecentOutputs {
+    private static final int MOST = 1_000;
+
+    /** Names a check as Consul does, so that the output stays when its service moves to another address. */
+    private record Key(String namespace, String node, String service, String check) {}
+
+    /** @param stored the result that was stored when the output was reported; any other result supersedes the output */
+    private record Output(CheckState stored, String text) {}
+
+    private final Cache<Key, Output> outputs =
+            CacheBuilder.newBuilder().maximumSize(MOST).build();
+
+    /** @param before the owner of the check as it was before the report */
+    void reported(String namespace, InstanceState before, String check, String output) {
+        stored(before, check)
+                .ifPresent(stored -> outputs.put(key(namespace, before, check), new Output(stored, output)));
+    }
+
+    /** The checks of an instance or node record, with their newest outputs. */
+    List<ObjectNode> checks(String namespace, InstanceState state) {
+        List<ObjectNode> checks = ShownChecks.of(state);
+        for (ObjectNode check : checks) {
+            String id = ShownChecks.id(check);
+            Output newest = outputs.getIfPresent(key(namespace, state, id));
+            if (newest != null
+                    && stored(state, id).equals(Optional.of(newest.stored))
+                    && !ShownChecks.hasLapsed(state)) {
+                check.put("Output", newest.text);
+            }
+        }
+        return checks;
+    }
+
+    private static Key key(String namespace, InstanceState owner, String check) {
+        Instance instance = owner.getInstance();
+        return new Key(namespace, Instances.host(instance), instance.getService() + "/" + instance.getId(), check);
+    }
+
+    /** Without its revision, because a registration may write the same result again. */
+    private static Optional<CheckState> stored(InstanceState state, String check) {
+        return state.getChecksList().stream()
+                .filter(result -> result.getName().equals(StoredFields.checkName(check)))
+                .map(result -> result.toBuilder().clearModRevision().build())
+                .findFirst();
+    }
+}

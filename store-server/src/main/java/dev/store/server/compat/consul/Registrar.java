@@ -1,0 +1,147 @@
+package dev.store.server.compat.consul;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.v1.AliasCheck;
+import dev.store.api.v1.Check;
+import dev.store.api.v1.DeregisterRequest;
+import dev.store.api.v1.DiscoveryGrpc;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceOrBuilder;
+import dev.store.api.v1.InstanceRef;
+import dev.store.server.core.records.Instances;
+import dev.store.server.core.records.KnownInstance;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Makes the writes of one attempt at a request. They are computed from a linearizable read, and the request starts again if an instance
+ * changes between that read and its write.
+ *
+ * @param upgraded whether all members support node records and options of single checks
+ */
+record Registrar(Ask ask, Places places, boolean upgraded) {
+    /** One of the writers that compete for an instance wins each round. */
+    private static final int ATTEMPTS = 32;
+
+    /** Runs a write for a caller who has been admitted. */
+    static CompletableFuture<?> run(
+            Ask ask, CompletableFuture<Permissions> admitted, Function<Registrar, CompletableFuture<?>> write) {
+        return admitted.thenCompose(permissions -> ask.backend()
+                .isUpgraded(ask)
+                .thenCompose(upgraded -> attempt(
+                        () -> ask.backend()
+                                .places(ask, permissions)
+                                .thenCompose(places -> write.apply(new Registrar(ask, places, upgraded))),
+                        1)));
+    }
+
+    private static CompletableFuture<Void> attempt(Supplier<CompletableFuture<?>> write, int number) {
+        return write.get().<Void>thenApply(done -> null).exceptionallyCompose(failure -> {
+            if (!isConflict(failure)) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            return number < ATTEMPTS
+                    ? attempt(write, number + 1)
+                    : CompletableFuture.failedFuture(new ConsulException(
+                            429,
+                            "the service or node was changed by " + ATTEMPTS + " other requests meanwhile; try again"));
+        });
+    }
+
+    private static boolean isConflict(Throwable failure) {
+        if (GrpcErrors.unwrap(failure) instanceof ConsulException) {
+            return false;
+        }
+        ErrorCode code = GrpcErrors.fromGrpc(failure).code();
+        return code == ErrorCode.VERSION_CONFLICT || code == ErrorCode.INSTANCE_NOT_FOUND;
+    }
+
+    /** Runs steps one after the other, and stops at the first that fails. */
+    static <T> CompletableFuture<?> each(Collection<T> items, Function<T, CompletableFuture<?>> step) {
+        CompletableFuture<?> done = CompletableFuture.completedFuture(null);
+        for (T item : items) {
+            done = done.thenCompose(before -> step.apply(item));
+        }
+        return done;
+    }
+
+    /** An edit of a node's record, which is created if the node has none. */
+    InstanceEdit editNode(CatalogNode node) {
+        KnownInstance record = places.record(node.name());
+        return record != null ? InstanceEdit.of(record) : InstanceEdit.replacing(recordOf(node), List.of());
+    }
+
+    static Instance recordOf(CatalogNode node) {
+        InstanceRef ref = Instances.nodeRef(node.name());
+        Instance.Builder record = Instance.newBuilder()
+                .setService(ref.getService())
+                .setNode(ref.getNode())
+                .setId(ref.getId())
+                .setHost(node.name())
+                .setAddress(node.address())
+                .setDeregisterAfterMs(0)
+                .putAdapterFields(StoredFields.SOURCE, node.agent() ? StoredFields.AGENT : StoredFields.CATALOG);
+        if (!node.details().isMissingNode()) {
+            record.putAdapterFields(StoredFields.NODE, node.details().toString());
+        }
+        return record.build();
+    }
+
+    CompletableFuture<?> write(InstanceEdit edit) {
+        edit.replaceChecks(check -> check.hasAlias() ? withReadableTarget(check, edit) : check);
+        return ask.call(DiscoveryGrpc.getRegisterMethod(), edit.request(ask.namespace(), upgraded));
+    }
+
+    /** An alias to any service needs the permission to read all. For other callers, it is tied to the service that has the id now. */
+    private Check withReadableTarget(Check check, InstanceEdit edit) {
+        AliasCheck alias = check.getAlias();
+        if (!alias.getService().isEmpty() || places.permissions().mayReadAllServices()) {
+            return check;
+        }
+        InstanceOrBuilder owner = edit.instance();
+        String own = owner.getHost().isEmpty() ? owner.getNode() : owner.getHost();
+        return places.on(alias.getHost().isEmpty() ? own : alias.getHost()).stream()
+                .map(KnownInstance::registered)
+                .filter(target -> target.getId().equals(alias.getId()))
+                .findFirst()
+                .map(target -> check.toBuilder()
+                        .setAlias(alias.toBuilder().setService(target.getService()))
+                        .build())
+                .orElse(check);
+    }
+
+    CompletableFuture<?> removeCheck(KnownInstance owner, String id) {
+        InstanceEdit edit = InstanceEdit.of(owner);
+        edit.removeChecks(id::equalsIgnoreCase);
+        return write(edit);
+    }
+
+    /** The ids of checks are unique on a node, so a check that is registered for one owner leaves the others. */
+    CompletableFuture<?> removeCheckElsewhere(String node, String id, InstanceOrBuilder owner) {
+        return each(
+                Stream.concat(Stream.ofNullable(places.record(node)), places.on(node).stream())
+                        .filter(known -> places.mayWrite(known) && Places.defines(known, id))
+                        .filter(known ->
+                                !StoredFields.source(known.registered()).isEmpty())
+                        .filter(known -> Instances.isNode(known.registered())
+                                ? !owner.getService().equals(Instances.NODES)
+                                : owner.getService().equals(Instances.NODES)
+                                        || !known.registered().getId().equals(owner.getId()))
+                        .toList(),
+                known -> removeCheck(known, id));
+    }
+
+    CompletableFuture<?> deregister(KnownInstance known) {
+        return ask.call(
+                DiscoveryGrpc.getDeregisterMethod(),
+                DeregisterRequest.newBuilder()
+                        .setNamespace(ask.namespace())
+                        .setRef(Instances.ref(known.registered()))
+                        .build());
+    }
+}

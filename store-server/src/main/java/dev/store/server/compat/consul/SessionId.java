@@ -1,0 +1,59 @@
+package dev.store.server.compat.consul;
+
+import com.google.protobuf.ByteString;
+import java.security.SecureRandom;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The name of a session, a UUID made of the ids of its leases.
+ *
+ * @param lease the session lives as long as this one
+ * @param delayLease outlives it by the lock delay
+ */
+record SessionId(long lease, long delayLease) {
+    /** The prefix of a second key for each session that depends on checks. It spares reading all other sessions. */
+    static final ByteString WATCHED = OwnKeys.SESSIONS.concat(ByteString.copyFromUtf8("watched/"));
+
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    static SessionId random() {
+        return new SessionId(randomLease(), randomLease());
+    }
+
+    /** Positive and never 0; 62 random bits do not collide. */
+    static long randomLease() {
+        return (RANDOM.nextLong() >>> 2) + 1;
+    }
+
+    /** The session of a name; null if no session has such a one. */
+    static @Nullable SessionId parse(String text) {
+        try {
+            UUID id = UUID.fromString(text);
+            SessionId session = new SessionId(id.getMostSignificantBits(), id.getLeastSignificantBits());
+            return session.lease > 0 && session.delayLease > 0 && session.text().equalsIgnoreCase(text)
+                    ? session
+                    : null;
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    /** The session whose id follows a prefix in a key; null if the rest is no id. */
+    static @Nullable SessionId ofKey(ByteString prefix, ByteString key) {
+        return parse(key.substring(prefix.size()).toStringUtf8());
+    }
+
+    String text() {
+        return new UUID(lease, delayLease).toString();
+    }
+
+    ByteString watchedKey() {
+        return WATCHED.concat(ByteString.copyFromUtf8(text()));
+    }
+
+    /** The key that describes the session. */
+    ByteString key() {
+        return OwnKeys.SESSIONS.concat(ByteString.copyFromUtf8(text()));
+    }
+}

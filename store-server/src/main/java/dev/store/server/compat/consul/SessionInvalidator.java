@@ -1,0 +1,158 @@
+package dev.store.server.compat.consul;
+
+import dev.store.api.v1.KeyValue;
+import dev.store.api.v1.Txn;
+import dev.store.raft.keyspace.KeyRange;
+import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.keyspace.Scope;
+import dev.store.raft.keyspace.ScopedKey;
+import dev.store.raft.lease.LeaseState;
+import dev.store.raft.v1.Command;
+import dev.store.raft.v1.GrantLease;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.records.KnownServices;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ends the sessions whose checks are critical or gone, with a command in the log.
+ *
+ * <p>Any member may do this, even with a stale view. The checks are read at a revision at which the session already exists, and a
+ * session must end if a check is critical at any time of its life.
+ */
+final class SessionInvalidator {
+    private static final Logger LOG = LoggerFactory.getLogger(SessionInvalidator.class);
+    private static final int SESSIONS_IN_FLIGHT = 32;
+
+    private final Core core;
+    private final KnownServices services;
+    private final LocalMember member;
+
+    private record Watched(SessionId id, SessionRecord session, long createRevision) {}
+
+    private record Failed(Watched watched, String reason) {}
+
+    SessionInvalidator(Core core, KnownServices services, LocalMember member) {
+        this.core = core;
+        this.services = services;
+        this.member = member;
+    }
+
+    CompletableFuture<Void> run(String namespace) {
+        return core.reads()
+                .large(LocalMember.LOCAL, view -> watched(view, namespace))
+                .thenCompose(sessions -> {
+                    if (sessions.isEmpty()) {
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    long newest = sessions.stream()
+                            .mapToLong(Watched::createRevision)
+                            .max()
+                            .orElseThrow();
+                    return core.records()
+                            .fresh(LocalMember.LOCAL.toBuilder()
+                                    .setAtLeastRevision(newest)
+                                    .build())
+                            .thenCompose(revision -> core.reads().pool().submit(() -> failed(namespace, sessions)))
+                            .thenCompose(failed -> endAll(namespace, failed));
+                });
+    }
+
+    private static List<Watched> watched(KeyspaceView view, String namespace) {
+        List<Watched> sessions = new ArrayList<>();
+        KeyRange range = KeyRange.prefix(Scope.user(namespace).key(SessionId.WATCHED));
+        try (KeyspaceView.KeyCursor cursor = view.scan(range, 0)) {
+            while (cursor.next()) {
+                KeyValue entry = cursor.keyRecord().toKeyValue(ScopedKey.key(cursor.scopedKey()), true);
+                SessionId id = SessionId.ofKey(SessionId.WATCHED, entry.getKey());
+                SessionRecord session = SessionRecord.parse(id, entry);
+                if (id != null && session != null) {
+                    sessions.add(new Watched(id, session, entry.getCreateRevision()));
+                }
+            }
+        }
+        return sessions;
+    }
+
+    private List<Failed> failed(String namespace, List<Watched> sessions) {
+        NodeHealth health = new NodeHealth(services, namespace, service -> true);
+        List<Failed> failed = new ArrayList<>();
+        sessions.forEach(watched ->
+                health.problem(watched.session).ifPresent(reason -> failed.add(new Failed(watched, reason))));
+        return failed;
+    }
+
+    private CompletableFuture<Void> endAll(String namespace, List<Failed> failed) {
+        CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
+        for (int from = 0; from < failed.size(); from += SESSIONS_IN_FLIGHT) {
+            List<Failed> batch = failed.subList(from, Math.min(failed.size(), from + SESSIONS_IN_FLIGHT));
+            ended = ended.thenCompose(before -> CompletableFuture.allOf(
+                    batch.stream().map(one -> end(namespace, one)).toArray(CompletableFuture<?>[]::new)));
+        }
+        return ended;
+    }
+
+    /** The lock delay starts now, so the delay keys move to a new lease. The last command also revokes the session's leases. */
+    private CompletableFuture<Void> end(String namespace, Failed failed) {
+        Watched watched = failed.watched;
+        long delayLease = SessionId.randomLease();
+        return member.delayKeys(namespace, watched.id).thenCompose(keys -> {
+            CompletableFuture<Boolean> applied = CompletableFuture.completedFuture(true);
+            for (Command command : commands(namespace, watched, keys, delayLease)) {
+                applied = applied.thenCompose(exists -> exists
+                        ? core.records().commit(command).thenApply(result -> result.getTxn()
+                                .getSucceeded())
+                        : CompletableFuture.completedFuture(false));
+            }
+            return applied.thenCompose(ended -> {
+                if (ended) {
+                    LOG.info(
+                            "Consul session ended by its check: namespace={} session={} reason={}",
+                            namespace,
+                            watched.id.text(),
+                            failed.reason);
+                }
+                return ended && !keys.isEmpty()
+                        ? member.endShortDelay(namespace, delayLease, watched.session.effectiveLockDelay())
+                        : CompletableFuture.completedFuture(null);
+            });
+        });
+    }
+
+    private List<Command> commands(String namespace, Watched watched, List<KeyValue> keys, long delayLease) {
+        List<Command> commands = new ArrayList<>();
+        for (int from = 0; from == 0 || from < keys.size(); from += SessionDestruction.KEYS_PER_TXN) {
+            int to = Math.min(keys.size(), from + SessionDestruction.KEYS_PER_TXN);
+            Command.Builder command = LocalMember.JOB.in(namespace).command();
+            Txn.Builder txn =
+                    command.getTxnBuilder().addCompares(KeyWrites.exists(OwnKeys.only(watched.id.watchedKey()), true));
+            keys.subList(from, to).forEach(key -> txn.addThen(KeyWrites.moveDelay(key, delayLease)));
+            if (from == 0 && to > 0) {
+                command.addGrants(
+                        GrantLease.newBuilder().setLeaseId(delayLease).setTtlMs(watched.session.lockDelayLeaseMs()));
+            }
+            if (to == keys.size()) {
+                command.addRevokes(watched.id.lease());
+                if (ownsDelayLease(watched.id, keys.size())) {
+                    command.addRevokes(watched.id.delayLease());
+                }
+            }
+            commands.add(command.build());
+        }
+        return commands;
+    }
+
+    /** A client can write a session key itself, with any lease as the second half of the id. That lease must not be revoked for it. */
+    private boolean ownsDelayLease(SessionId id, int delayKeys) {
+        LeaseState session = core.replica().lease(id.lease()).orElse(null);
+        LeaseState delay = core.replica().lease(id.delayLease()).orElse(null);
+        return session != null
+                && delay != null
+                && Objects.equals(session.owner(), delay.owner())
+                && delay.attachedKeys() <= delayKeys;
+    }
+}

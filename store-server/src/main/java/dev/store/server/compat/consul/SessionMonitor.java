@@ -1,0 +1,131 @@
+package dev.store.server.compat.consul;
+
+import dev.store.raft.lease.LeaseState;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.records.KnownServices;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when {@link SessionInvalidator} examines the sessions of a namespace. Thread-safe.
+ *
+ * <p>The leader examines them after each change of the namespace's services, and in all namespaces at the start of its term, so a
+ * failed check is not lost with a leader. In addition, a member examines them before and after it serves a write to the agent or the
+ * catalog. A client that has failed a check therefore finds its session ended, even if the check passes again right away.
+ *
+ * <p>One pass runs at a time for a namespace. All changes during a pass share the next one.
+ */
+final class SessionMonitor implements KnownServices.Changes {
+    private static final Logger LOG = LoggerFactory.getLogger(SessionMonitor.class);
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
+    /** After this time, a follower leaves a change to the leader. */
+    private static final Duration FOLLOWER_MEMORY = Duration.ofSeconds(10);
+
+    private final Core core;
+    private final SessionInvalidator invalidator;
+
+    /** When each namespace last changed, if no pass has started since. */
+    private final Map<String, Long> changedAtNanos = new HashMap<>();
+
+    /** The last pass of each namespace, until it has finished. */
+    private final Map<String, Pass> passes = new HashMap<>();
+
+    private volatile long examinedTerm = -1;
+
+    private static final class Pass {
+        private final CompletableFuture<Void> done = new CompletableFuture<>();
+        private boolean started;
+    }
+
+    SessionMonitor(Core core, SessionInvalidator invalidator) {
+        this.core = core;
+        this.invalidator = invalidator;
+    }
+
+    void start(KnownServices services) {
+        services.follow(this);
+        core.threads().every(Duration.ofSeconds(1), "consul-sessions", this::tick);
+    }
+
+    @Override
+    public void changed(String namespace, Set<String> services) {
+        markChanged(namespace);
+        if (core.replica().isLeader()) {
+            var unused = settle(namespace);
+        }
+    }
+
+    @Override
+    public void replaced() {
+        examinedTerm = -1;
+    }
+
+    synchronized void markChanged(String namespace) {
+        changedAtNanos.put(namespace, System.nanoTime());
+    }
+
+    /** Completes when the sessions of a namespace have been examined since its last change. It never fails. */
+    synchronized CompletableFuture<Void> settle(String namespace) {
+        Pass last = passes.get(namespace);
+        CompletableFuture<Void> before = last == null ? DONE : last.done;
+        if (!changedAtNanos.containsKey(namespace) || (last != null && !last.started)) {
+            return before;
+        }
+        Pass next = new Pass();
+        passes.put(namespace, next);
+        var unused = before.thenComposeAsync(
+                        ready -> run(namespace, next), core.threads().watches())
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        LOG.debug("the checks of sessions were not examined: namespace={}", namespace, failure);
+                        markChanged(namespace);
+                    }
+                    synchronized (this) {
+                        passes.remove(namespace, next);
+                    }
+                    next.done.complete(null);
+                });
+        return next.done;
+    }
+
+    private CompletableFuture<Void> run(String namespace, Pass pass) {
+        synchronized (this) {
+            pass.started = true;
+            changedAtNanos.remove(namespace);
+        }
+        return invalidator.run(namespace);
+    }
+
+    /** Starts the passes of a new leader, and repeats those that have failed. */
+    private void tick() {
+        if (!core.replica().isLeader()) {
+            long now = System.nanoTime();
+            synchronized (this) {
+                changedAtNanos.values().removeIf(changedAt -> now - changedAt > FOLLOWER_MEMORY.toNanos());
+            }
+            return;
+        }
+        long term = core.replica().term();
+        if (term != examinedTerm && core.replica().info().ready()) {
+            examinedTerm = term;
+            core.replica().leases().stream()
+                    .map(LeaseState::namespace)
+                    .distinct()
+                    .forEach(this::markChanged);
+        }
+        List<String> namespaces;
+        synchronized (this) {
+            namespaces = List.copyOf(changedAtNanos.keySet());
+        }
+        for (String namespace : namespaces) {
+            var unused = settle(namespace);
+        }
+    }
+}

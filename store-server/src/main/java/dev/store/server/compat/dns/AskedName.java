@@ -1,0 +1,149 @@
+package dev.store.server.compat.dns;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.Name;
+
+/**
+ * What a name below one of the domains asks for. The forms are those of Consul's DNS, whose namespaces and datacenters may follow
+ * the word for the kind: {@code web.service.NAMESPACE.ns.dc1.store}. There is one datacenter, whatever it is called.
+ *
+ * @param domain the domain as it was asked for, in which further names are told
+ * @param namespace where it is looked for
+ * @param words what stands before the word for the kind
+ * @param port name of the wanted port, or of what it speaks; empty means the first one
+ */
+record AskedName(Kind kind, Name domain, String namespace, List<String> words, String port) {
+    enum Kind {
+        /** The domain itself. */
+        DOMAIN,
+        /** The name in the domain's NS and SOA records. */
+        NAME_SERVER,
+        /** An empty non-terminal: it has no records, but valid names end in it. */
+        BRANCH,
+        SERVICE,
+        /** A service of which only instances with a tag are wanted, which is the first word. */
+        TAGGED,
+        NODE,
+        /** An address in hexadecimal digits. */
+        ADDRESS,
+        NOTHING
+    }
+
+    static final String DEFAULT = "default";
+    static final String NAME_SERVER = "ns";
+
+    /** Consul includes the datacenter in the names that it generates. */
+    static final Name CONSUL_ORIGIN = Name.fromConstantString("dc1.consul.");
+
+    private static final Set<String> DOMAINS = Set.of("store", "consul");
+    private static final String TCP = "_tcp";
+
+    /** What a name means; null if it lies in no domain of ours. */
+    static @Nullable AskedName of(Name name) {
+        int last = name.labels() - 2;
+        if (last < 0 || !DOMAINS.contains(label(name, last).toLowerCase(Locale.ROOT))) {
+            return null;
+        }
+        Name domain = new Name(name, last);
+        List<String> labels = new ArrayList<>(last);
+        for (int i = 0; i < last; i++) {
+            labels.add(label(name, i));
+        }
+        if (labels.isEmpty()) {
+            return new AskedName(Kind.DOMAIN, domain, DEFAULT, labels, "");
+        }
+        for (int i = last - 1; i >= 0; i--) {
+            Kind kind = kind(labels.get(i));
+            String namespace = kind == Kind.NOTHING ? null : namespace(labels.subList(i + 1, last));
+            if (namespace != null) {
+                return of(kind, domain, namespace, labels.subList(0, i));
+            }
+        }
+        // Consul lets the word be left out here.
+        boolean pair = labels.size() >= 2 && isMarked(labels.get(0)) && isMarked(labels.get(1));
+        String namespace = pair ? namespace(labels.subList(2, last)) : null;
+        return namespace == null
+                ? new AskedName(withoutKindWord(labels), domain, DEFAULT, labels, "")
+                : of(Kind.SERVICE, domain, namespace, labels.subList(0, 2));
+    }
+
+    /** Resolvers that minimize queries (RFC 9156) ask for each suffix of a name, and may give up at the first NXDOMAIN. */
+    private static Kind withoutKindWord(List<String> labels) {
+        List<String> rest = labels.subList(1, labels.size());
+        boolean ns = labels.get(0).equalsIgnoreCase(NAME_SERVER);
+        if (ns && rest.isEmpty()) {
+            return Kind.NAME_SERVER;
+        }
+        boolean suffix = namespace(labels) != null
+                || (ns && isDatacenter(rest))
+                || (isMarked(labels.get(0)) && namespace(rest) != null);
+        return suffix ? Kind.BRANCH : Kind.NOTHING;
+    }
+
+    boolean isConsul() {
+        return CONSUL_ORIGIN.subdomain(domain);
+    }
+
+    /** The name below which the targets of SRV records are. */
+    Name origin() {
+        return isConsul() ? CONSUL_ORIGIN : domain;
+    }
+
+    private static AskedName of(Kind kind, Name domain, String namespace, List<String> words) {
+        // Resolvers may ask for what lies above a name first, and give up if they hear that it is not there.
+        boolean branch = words.isEmpty() || (words.size() == 1 && words.get(0).equalsIgnoreCase(TCP));
+        if (branch) {
+            return new AskedName(Kind.BRANCH, domain, namespace, words, "");
+        }
+        if (kind != Kind.SERVICE || words.size() < 2 || !isMarked(words.get(0)) || !isMarked(words.get(1))) {
+            return new AskedName(kind, domain, namespace, words, "");
+        }
+        String first = words.get(0).substring(1);
+        if (words.size() > 2) {
+            return new AskedName(kind, domain, namespace, words.subList(2, words.size()), first);
+        }
+        return words.get(1).equalsIgnoreCase(TCP)
+                ? new AskedName(kind, domain, namespace, List.of(first), "")
+                : new AskedName(
+                        Kind.TAGGED, domain, namespace, List.of(words.get(1).substring(1), first), "");
+    }
+
+    private static Kind kind(String word) {
+        return switch (word.toLowerCase(Locale.ROOT)) {
+            case "service" -> Kind.SERVICE;
+            case "node" -> Kind.NODE;
+            case "addr" -> Kind.ADDRESS;
+            default -> Kind.NOTHING;
+        };
+    }
+
+    /** The namespace that follows the word for the kind; null if these are other words. */
+    private static @Nullable String namespace(List<String> after) {
+        boolean named = after.size() >= 2 && after.get(1).equalsIgnoreCase("ns");
+        List<String> rest = named ? after.subList(2, after.size()) : after;
+        if (!isDatacenter(rest)) {
+            return null;
+        }
+        return named ? after.get(0).toLowerCase(Locale.ROOT) : DEFAULT;
+    }
+
+    private static boolean isDatacenter(List<String> labels) {
+        return labels.size() <= 1 || (labels.size() == 2 && labels.get(1).equalsIgnoreCase("dc"));
+    }
+
+    /** Whether a label starts with an underscore, as those of RFC 2782 do. */
+    static boolean isMarked(String label) {
+        return label.length() > 1 && label.charAt(0) == '_';
+    }
+
+    /** Each byte as a character: no name of ours has others than those of ASCII. */
+    private static String label(Name name, int index) {
+        byte[] label = name.getLabel(index);
+        return new String(label, 1, label.length - 1, StandardCharsets.ISO_8859_1);
+    }
+}

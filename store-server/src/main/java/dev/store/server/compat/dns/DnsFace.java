@@ -1,0 +1,77 @@
+package dev.store.server.compat.dns;
+
+import dev.store.raft.NamedThreads;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Face;
+import dev.store.server.core.module.Ports;
+import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.records.KnownServices;
+import dev.store.server.settings.DnsSettings;
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The DNS port of a node. One that somebody chose opens, or the node does not start. */
+public final class DnsFace implements Face {
+    private static final Logger LOG = LoggerFactory.getLogger(DnsFace.class);
+
+    private final KnownServices services;
+    private final QueryFigures figures = new QueryFigures();
+    private final HostLookups hosts = new HostLookups(InetAddress::getAllByName);
+
+    /** Queries wait for this thread. The node's background thread would not do: it can wait minutes for a compaction. */
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(new NamedThreads("store-dns"));
+
+    private volatile @Nullable DnsPort port;
+
+    public DnsFace(KnownServices services) {
+        this.services = services;
+    }
+
+    @Override
+    public void open(Core core, Ports ports) throws IOException {
+        DnsSettings settings = core.settings().dns();
+        if (settings.listen().isEmpty()) {
+            return;
+        }
+        Names names = new Names(
+                services, () -> Members.asService(core.replica().info().members()), thread, System::nanoTime);
+        Zone zone = new Zone(names, hosts, core.gate(), () -> core.records().reached() >= 0, settings.ttl());
+        Responder responder = new Responder(zone, figures);
+        EventLoopGroup loops = core.threads().eventLoops();
+        UdpSockets udp = new UdpSockets(responder, loops, thread, UdpSockets::interfaceAddresses, System::nanoTime);
+        try {
+            port = DnsPort.open(settings.listen().get(), responder, loops, udp);
+        } catch (IOException e) {
+            if (settings.chosen()) {
+                throw e;
+            }
+            LOG.info("no DNS port: {} (dns.listen names another, or none)", e.getMessage());
+        }
+    }
+
+    @Override
+    public void measure(Figures all) {
+        figures.measure(all);
+    }
+
+    @Override
+    public void stop() {
+        DnsPort open = port;
+        if (open != null) {
+            open.close();
+        }
+    }
+
+    @Override
+    public void close() {
+        stop();
+        thread.shutdown();
+        hosts.close();
+    }
+}

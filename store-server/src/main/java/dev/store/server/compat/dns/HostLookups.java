@@ -1,0 +1,65 @@
+package dev.store.server.compat.dns;
+
+import dev.store.server.core.grpc.NameLookups;
+import java.net.Inet4Address;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Type;
+
+/**
+ * Adds the address of an outside host name to a CNAME, because stub resolvers and forwarders such as dnsmasq do not follow it
+ * themselves (RFC 1034, section 5.3.1). Only registered host names get here, so the port is not an open resolver.
+ */
+final class HostLookups implements AutoCloseable {
+    /** After this time the previous address of the name is used, if there is one. */
+    private static final long REFRESH_TIMEOUT_MILLIS = 100;
+
+    /** After this time the CNAME is sent alone, well before clients give up. */
+    private static final long TIMEOUT_MILLIS = 1_000;
+
+    private final NameLookups ipv4;
+    private final NameLookups ipv6;
+
+    HostLookups(NameLookups.Resolver resolver) {
+        ipv4 = lookups(resolver, Inet4Address.class);
+        ipv6 = lookups(resolver, Inet6Address.class);
+    }
+
+    private static NameLookups lookups(NameLookups.Resolver resolver, Class<? extends InetAddress> family) {
+        return new NameLookups(
+                name -> new InetAddress[] {
+                    Stream.of(resolver.all(name))
+                            .filter(family::isInstance)
+                            .findFirst()
+                            .orElseThrow(() -> new UnknownHostException(name))
+                },
+                System::nanoTime);
+    }
+
+    /** Adds the first address of the queried name, if the query asks for one. Fails if there is none. */
+    CompletableFuture<?> addAddress(Query query, long ttl) {
+        if (query.additional() || !(query.wants(Type.A) || query.wants(Type.AAAA))) {
+            return CompletableFuture.completedFuture(query);
+        }
+        return (query.wants(Type.A) ? ipv4 : ipv6)
+                .find(query.name().toString(true), REFRESH_TIMEOUT_MILLIS)
+                .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .thenAccept(address -> {
+                    Record record = Host.of(address).record(query.name(), query.type(), ttl);
+                    if (record != null) {
+                        query.add(record);
+                    }
+                });
+    }
+
+    @Override
+    public void close() {
+        ipv4.close();
+        ipv6.close();
+    }
+}

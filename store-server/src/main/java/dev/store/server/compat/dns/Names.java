@@ -1,0 +1,108 @@
+package dev.store.server.compat.dns;
+
+import dev.store.api.v1.InstanceState;
+import dev.store.server.core.records.KnownInstance;
+import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.KnownServices;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Finds services and nodes by name, in any letter case. The members of the cluster are the service {@code consul}, as in Consul. */
+final class Names {
+    static final String SERVERS = "consul";
+
+    private static final long FRESH_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private final KnownServices services;
+    private final Supplier<KnownService> members;
+    private final Executor indexer;
+    private final LongSupplier nanos;
+    private final Map<String, Cached> indexes = new ConcurrentHashMap<>();
+
+    private record Cached(CompletableFuture<NameIndex> index, long madeAt) {}
+
+    /** @param indexer builds indexes; queries wait for it, so it must have no slow work */
+    Names(KnownServices services, Supplier<KnownService> members, Executor indexer, LongSupplier nanos) {
+        this.services = services;
+        this.members = members;
+        this.indexer = indexer;
+        this.nanos = nanos;
+    }
+
+    /** The services that have this name in some letter case. */
+    List<KnownService> services(String namespace, String name) {
+        List<KnownService> found = services.spellings(namespace, name).stream()
+                .map(spelling -> services.service(namespace, spelling))
+                .filter(Objects::nonNull)
+                .toList();
+        boolean servers = name.equalsIgnoreCase(SERVERS)
+                && namespace.equals(AskedName.DEFAULT)
+                && found.stream().allMatch(service -> service.instances().isEmpty());
+        return servers ? List.of(members.get()) : found;
+    }
+
+    /** The record of a node, else the newest instance on it; null if there is no such node. */
+    @Nullable
+    InstanceState node(String namespace, String name) {
+        KnownInstance own = services.node(namespace, name);
+        if (own != null) {
+            return own.state();
+        }
+        List<InstanceState> instances = services.onHost(namespace, name).stream()
+                .map(KnownInstance::state)
+                .toList();
+        if (instances.isEmpty() && namespace.equals(AskedName.DEFAULT)) {
+            instances = members.get().instances().stream()
+                    .filter(member -> member.getInstance().getNode().equalsIgnoreCase(name))
+                    .toList();
+        }
+        return instances.stream()
+                .max(Comparator.comparingLong(InstanceState::getModRevision))
+                .orElse(null);
+    }
+
+    /** An index of the namespace that is at most a second old. */
+    CompletableFuture<NameIndex> index(String namespace) {
+        if (!namespace.equals(AskedName.DEFAULT) && !services.namespaces().contains(namespace)) {
+            // Otherwise every invented namespace would take memory.
+            indexes.remove(namespace);
+            return CompletableFuture.completedFuture(NameIndex.EMPTY);
+        }
+        return indexes.compute(namespace, (name, known) -> {
+                    long now = nanos.getAsLong();
+                    return known != null && (now - known.madeAt < FRESH_NANOS || !known.index.isDone())
+                            ? known
+                            : new Cached(CompletableFuture.supplyAsync(() -> build(name), indexer), now);
+                })
+                .index;
+    }
+
+    private NameIndex build(String namespace) {
+        NameIndex index = new NameIndex();
+        KnownService nodes = services.nodes(namespace);
+        if (nodes != null) {
+            nodes.instances()
+                    .forEach(node ->
+                            index.addNode(node.getInstance(), node.getInstance().getAddress()));
+        }
+        for (String name : services.names(namespace)) {
+            KnownService service = services.service(namespace, name);
+            if (service != null) {
+                index.addService(service);
+            }
+        }
+        if (namespace.equals(AskedName.DEFAULT)) {
+            index.addService(members.get());
+        }
+        return index;
+    }
+}

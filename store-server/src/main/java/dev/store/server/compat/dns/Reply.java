@@ -1,0 +1,124 @@
+package dev.store.server.compat.dns;
+
+import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.Flags;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.OPTRecord;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Section;
+
+/**
+ * The answer to a query, which takes records as long as they fit. The codec would leave out all of them where one too many is
+ * there, and some callers can do nothing with an answer that is only marked as cut.
+ */
+final class Reply {
+    private static final int HEADER_BYTES = 12;
+    private static final int OPT_BYTES = 11;
+    private static final int QUESTION_BYTES = 4;
+
+    /** A pointer to the name, type, class, time to live and length. */
+    private static final int FRAME_BYTES = 12;
+
+    private final Message message;
+    private final @Nullable OPTRecord extension;
+    private int left;
+
+    /** @param limit most bytes of the answer */
+    Reply(Message query, int limit) {
+        message = new Message(query.getHeader().getID());
+        message.getHeader().setFlag(Flags.QR);
+        message.getHeader().setOpcode(query.getHeader().getOpcode());
+        if (query.getHeader().getFlag(Flags.RD)) {
+            message.getHeader().setFlag(Flags.RD);
+        }
+        Record question = query.getQuestion();
+        int asked = 0;
+        if (question != null) {
+            message.addRecord(question, Section.QUESTION);
+            asked = question.getName().length() + QUESTION_BYTES;
+        }
+        extension = query.getOPT();
+        left = limit - HEADER_BYTES - asked - (extension == null ? 0 : OPT_BYTES);
+    }
+
+    /** Who asks is told that this member has the last word on the name. */
+    Reply known() {
+        message.getHeader().setFlag(Flags.AA);
+        return this;
+    }
+
+    /** Ends it with a code. */
+    Reply code(int code) {
+        message.getHeader().setRcode(code & 0xf);
+        if (extension != null) {
+            message.addRecord(new OPTRecord(Responder.SAFE_UDP_BYTES, code >> 4, 0), Section.ADDITIONAL);
+        }
+        return this;
+    }
+
+    int code() {
+        return message.getRcode();
+    }
+
+    /** Adds a record whose name is already in the message, and returns whether there was room. */
+    boolean answer(Record record) {
+        boolean fits = take(FRAME_BYTES + record.rdataToWireCanonical().length);
+        if (fits) {
+            message.addRecord(record, Section.ANSWER);
+        } else {
+            message.getHeader().setFlag(Flags.TC);
+        }
+        return fits;
+    }
+
+    /** Adds a record that saves the client another query, and returns whether there was room. */
+    boolean additional(Record record) {
+        boolean fits = take(FRAME_BYTES + record.getName().length() + record.rdataToWireCanonical().length);
+        if (fits) {
+            message.addRecord(record, Section.ADDITIONAL);
+        }
+        return fits;
+    }
+
+    /** Adds who has the last word, for those who remember that there is nothing. */
+    void authority(Record record) {
+        message.addRecord(record, Section.AUTHORITY);
+    }
+
+    private boolean take(int bytes) {
+        if (bytes > left) {
+            return false;
+        }
+        left -= bytes;
+        return true;
+    }
+
+    boolean isEmpty() {
+        return message.getHeader().getCount(Section.ANSWER) == 0;
+    }
+
+    /** The name that was asked for. */
+    Name name() {
+        return message.getQuestion().getName();
+    }
+
+    byte[] bytes() {
+        return message.toWire();
+    }
+
+    /** An answer that only says why there is none. */
+    static Reply refusal(Message query, int code) {
+        return new Reply(query, Responder.PLAIN_UDP_BYTES).code(code);
+    }
+
+    /** The same for what cannot be read beyond its number. */
+    static byte[] unreadable(int id, int flags) {
+        Message answer = new Message(id);
+        answer.getHeader().setFlag(Flags.QR);
+        answer.getHeader().setOpcode(flags >> 3 & 0xf);
+        answer.getHeader().setRcode(Rcode.FORMERR);
+        return answer.toWire();
+    }
+}

@@ -1,0 +1,143 @@
+package dev.store.server.compat.dns;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.GrpcErrors;
+import dev.store.raft.Caller;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Flags;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.OPTRecord;
+import org.xbill.DNS.Opcode;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.Type;
+
+/** Answers queries as they come, whatever is in them. */
+final class Responder {
+    private static final Logger LOG = LoggerFactory.getLogger(Responder.class);
+
+    /** What a caller takes by UDP who says nothing of it. */
+    static final int PLAIN_UDP_BYTES = 512;
+
+    /** What gets through any network in one piece, and is no use to who has answers sent to others. */
+    static final int SAFE_UDP_BYTES = 1_232;
+
+    /** Programs of this machine get as much as they ask for, up to this. */
+    private static final int LOCAL_UDP_BYTES = 8_192;
+
+    private static final int TCP_BYTES = 65_535;
+
+    /** Most that wait for something, such as for rights that this member has not heard of yet. */
+    private static final int MAX_WAITING = 1_000;
+
+    private static final int HEADER_BYTES = 12;
+    private static final String DNS = "dns";
+
+    private final Zone zone;
+    private final QueryFigures figures;
+    private final AtomicInteger waiting = new AtomicInteger();
+
+    Responder(Zone zone, QueryFigures figures) {
+        this.zone = zone;
+        this.figures = figures;
+    }
+
+    /**
+     * Completes with the answer, or with null for what gets none. Never fails.
+     *
+     * @param local the address at which the query arrived
+     * @param udp whether the answer must fit one packet
+     */
+    CompletableFuture<byte @Nullable []> answer(byte[] bytes, InetAddress from, InetAddress local, boolean udp) {
+        // Who answers an answer may do so for ever.
+        if (bytes.length < HEADER_BYTES || bytes[2] < 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Message query;
+        try {
+            query = new Message(bytes);
+        } catch (IOException | RuntimeException e) {
+            figures.answered(Rcode.FORMERR);
+            return CompletableFuture.completedFuture(
+                    Reply.unreadable((bytes[0] & 0xff) << 8 | (bytes[1] & 0xff), bytes[2]));
+        }
+        CompletableFuture<Reply> reply = answer(query, from, local, udp);
+        if (!reply.isDone()) {
+            if (waiting.incrementAndGet() > MAX_WAITING) {
+                waiting.decrementAndGet();
+                return CompletableFuture.completedFuture(told(Reply.refusal(query, Rcode.SERVFAIL)));
+            }
+            reply = reply.whenComplete((done, failure) -> waiting.decrementAndGet());
+        }
+        return reply.exceptionally(failure -> Reply.refusal(query, code(failure)))
+                .thenApply(this::told);
+    }
+
+    private CompletableFuture<Reply> answer(Message query, InetAddress from, InetAddress local, boolean udp) {
+        int refusal = refusal(query);
+        if (refusal != Rcode.NOERROR) {
+            return CompletableFuture.completedFuture(Reply.refusal(query, refusal));
+        }
+        try {
+            Reply reply = new Reply(query, udp ? udpBytes(query.getOPT(), from) : TCP_BYTES);
+            Caller caller = Caller.anonymous(address(from), DNS);
+            return zone.answer(
+                    new Query(caller, local, reply, query.getQuestion().getType()));
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private byte[] told(Reply reply) {
+        figures.answered(reply.code());
+        return reply.bytes();
+    }
+
+    /** Why a query is not even looked at; {@code NOERROR} if it is. */
+    private static int refusal(Message query) {
+        if (query.getHeader().getOpcode() != Opcode.QUERY) {
+            return Rcode.NOTIMP;
+        }
+        Record question = query.getQuestion();
+        if (question == null || query.getHeader().getCount(Section.QUESTION) != 1) {
+            return Rcode.FORMERR;
+        }
+        OPTRecord extension = query.getOPT();
+        if (extension != null && extension.getVersion() > 0) {
+            return Rcode.BADVERS;
+        }
+        boolean whole = question.getType() == Type.AXFR || question.getType() == Type.IXFR;
+        boolean internet = question.getDClass() == DClass.IN || question.getDClass() == DClass.ANY;
+        return whole || !internet || query.getHeader().getFlag(Flags.TC) ? Rcode.REFUSED : Rcode.NOERROR;
+    }
+
+    private static int udpBytes(@Nullable OPTRecord extension, InetAddress from) {
+        int wanted = extension == null ? PLAIN_UDP_BYTES : Math.max(PLAIN_UDP_BYTES, extension.getPayloadSize());
+        return Math.min(wanted, from.isLoopbackAddress() ? LOCAL_UDP_BYTES : SAFE_UDP_BYTES);
+    }
+
+    private static int code(Throwable failure) {
+        Throwable cause = GrpcErrors.unwrap(failure);
+        ErrorCode code = GrpcErrors.fromGrpc(cause).code();
+        if (code == ErrorCode.PERMISSION_DENIED || code == ErrorCode.UNAUTHENTICATED) {
+            return Rcode.REFUSED;
+        }
+        LOG.debug("a query failed", cause);
+        return Rcode.SERVFAIL;
+    }
+
+    private static String address(InetAddress from) {
+        String address = from.getHostAddress();
+        // The zone of an address names a network card of this machine.
+        int zone = address.indexOf('%');
+        return zone < 0 ? address : address.substring(0, zone);
+    }
+}

@@ -1,0 +1,186 @@
+package dev.store.server.compat.dns;
+
+import dev.store.api.v1.CheckState;
+import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceState;
+import dev.store.raft.access.NameSpan;
+import dev.store.server.core.records.KnownService;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Finds the instances for one name below {@code service}.
+ *
+ * <p>Tags and service names may both contain dots, so the labels can be split into a tag and a service in several ways. Consul's way
+ * comes first, in which the service is the last label. The first split for which the service exists and has the tag counts.
+ *
+ * <p>The response must not reveal whether services exist that the caller may not read. They count as missing, and the query is
+ * refused only if the caller may read none of the services that the name could mean.
+ */
+final class ServiceLookup {
+    private final Names names;
+    private final AskedName asked;
+    private final Permissions permissions;
+
+    /** @param exists false if the name has neither instances nor names below it */
+    record Result(List<InstanceState> instances, boolean exists) {}
+
+    /** @param tag empty for all instances */
+    private record Split(String tag, String service) {}
+
+    private record Match(Split split, KnownService service) {}
+
+    ServiceLookup(Names names, AskedName asked, Permissions permissions) {
+        this.names = names;
+        this.asked = asked;
+        this.permissions = permissions;
+    }
+
+    /** Fails if the caller may not know the result. */
+    CompletableFuture<Result> run() {
+        List<Match> matches = matches(asked.words());
+        String checked = checkedService(matches);
+        if (permissions.allows(NameSpan.of(checked))) {
+            return answer(matches, checked);
+        }
+        // A resolver passes this name on its way to a longer one that the caller may read.
+        return hasChildren()
+                .thenCompose(branch -> branch
+                        ? CompletableFuture.completedFuture(new Result(List.of(), true))
+                        : answer(matches, checked));
+    }
+
+    private CompletableFuture<Result> answer(List<Match> matches, String checked) {
+        return permissions.require(NameSpan.of(checked)).thenCompose(allowed -> {
+            Predicate<String> filter = permissions.filter();
+            List<InstanceState> instances = instances(matches, name -> name.equals(checked) || filter.test(name));
+            return instances.isEmpty()
+                    ? hasChildren().thenApply(branch -> new Result(instances, branch))
+                    : CompletableFuture.completedFuture(new Result(instances, true));
+        });
+    }
+
+    /** The service for which the caller needs the permission: one that it may read, if the name can mean such a service. */
+    private String checkedService(List<Match> matches) {
+        List<String> meanings = Stream.concat(
+                        matches.stream().map(match -> match.service.name()),
+                        splits(asked.words()).stream()
+                                .flatMap(split -> Stream.of(split.service, split.service.toLowerCase(Locale.ROOT))))
+                .toList();
+        Optional<String> granted =
+                meanings.stream().filter(permissions::isGranted).findFirst();
+        return granted.orElse(meanings.get(0));
+    }
+
+    private List<Split> splits(List<String> words) {
+        int shortestTag = asked.kind() == AskedName.Kind.TAGGED ? 1 : 0;
+        return IntStream.iterate(words.size() - 1, length -> length >= shortestTag, length -> length - 1)
+                .mapToObj(length -> new Split(
+                        String.join(".", words.subList(0, length)),
+                        String.join(".", words.subList(length, words.size()))))
+                .toList();
+    }
+
+    private List<Match> matches(List<String> words) {
+        List<Match> matches = new ArrayList<>(1);
+        for (Split split : splits(words)) {
+            for (KnownService service : names.services(asked.namespace(), split.service)) {
+                if (service.instances().stream().anyMatch(state -> hasTag(state.getInstance(), split.tag))) {
+                    matches.add(new Match(split, service));
+                }
+            }
+        }
+        return matches;
+    }
+
+    /** The instances of the first split that has a readable service, in all letter cases of that service's name. */
+    private List<InstanceState> instances(List<Match> matches, Predicate<String> readable) {
+        List<InstanceState> instances = new ArrayList<>();
+        Split chosen = null;
+        for (Match match : matches) {
+            if ((chosen == null || chosen.equals(match.split)) && readable.test(match.service.name())) {
+                chosen = match.split;
+                serving(match.service)
+                        .filter(state -> hasTag(state.getInstance(), match.split.tag) && hasPort(state.getInstance()))
+                        .forEach(instances::add);
+            }
+        }
+        return instances;
+    }
+
+    private static boolean hasTag(Instance instance, String tag) {
+        return tag.isEmpty() || instance.getTagsList().stream().anyMatch(tag::equalsIgnoreCase);
+    }
+
+    private boolean hasPort(Instance instance) {
+        return asked.port().isEmpty() || HostRecords.port(instance, asked.port()) != null;
+    }
+
+    private static Stream<InstanceState> serving(KnownService service) {
+        return service.servingAnyone().stream().filter(state -> !hasFailed(state));
+    }
+
+    /**
+     * The protection of a service keeps critical instances, because the members may just be unable to reach them. That doubt does not
+     * apply if the owner has reported the failure, and Consul's clients expect no critical instances at all.
+     */
+    private static boolean hasFailed(InstanceState state) {
+        return state.getStatus() == HealthStatus.HEALTH_STATUS_CRITICAL
+                && (ConsulFields.isFromConsul(state) || reportsFailure(state) || reportsFailure(state.getNode()));
+    }
+
+    private static boolean reportsFailure(InstanceState state) {
+        for (CheckState result : state.getChecksList()) {
+            if (result.getStatus() == HealthStatus.HEALTH_STATUS_CRITICAL
+                    && state.getInstance().getChecksList().stream()
+                            .anyMatch(check ->
+                                    check.hasReported() && check.getName().equals(result.getName()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a longer name has records for this caller. NXDOMAIN would tell resolvers that none has (RFC 8020). */
+    private CompletableFuture<Boolean> hasChildren() {
+        List<String> words = asked.words();
+        if (asked.kind() == AskedName.Kind.TAGGED || !asked.port().isEmpty()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        // The parents of _web._green.service and of _http._tcp.web.service.
+        boolean underscored = AskedName.isMarked(words.get(0))
+                && (words.size() == 1
+                        || !instances(matches(words.subList(1, words.size())), this::isReadable)
+                                .isEmpty());
+        if (underscored || splits(words).stream().anyMatch(this::endsLongerTag)) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return names.index(asked.namespace()).thenApply(index -> index.servicesBelow(String.join(".", words)).stream()
+                .anyMatch(service -> readableInstances(service).findAny().isPresent()));
+    }
+
+    private boolean endsLongerTag(Split split) {
+        String suffix = "." + split.tag.toLowerCase(Locale.ROOT);
+        return !split.tag.isEmpty()
+                && readableInstances(split.service)
+                        .flatMap(state -> state.getInstance().getTagsList().stream())
+                        .anyMatch(tag -> tag.toLowerCase(Locale.ROOT).endsWith(suffix));
+    }
+
+    private Stream<InstanceState> readableInstances(String service) {
+        return names.services(asked.namespace(), service).stream()
+                .filter(found -> isReadable(found.name()))
+                .flatMap(ServiceLookup::serving);
+    }
+
+    private boolean isReadable(String service) {
+        return permissions.allows(NameSpan.of(service));
+    }
+}

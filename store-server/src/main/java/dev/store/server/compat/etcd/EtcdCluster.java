@@ -1,0 +1,164 @@
+package dev.store.server.compat.etcd;
+
+import dev.store.api.v1.ReadOptions;
+import dev.store.raft.Caller;
+import dev.store.raft.Replica;
+import dev.store.raft.ReplicaInfo;
+import dev.store.raft.ReplicaInfo.MemberAddress;
+import dev.store.raft.v1.AddLearnerChange;
+import dev.store.raft.v1.MembershipChange;
+import dev.store.server.core.grpc.Reads;
+import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.compat.etcd.v3.ClusterGrpc;
+import dev.store.server.compat.etcd.v3.Member;
+import dev.store.server.compat.etcd.v3.MemberAddRequest;
+import dev.store.server.compat.etcd.v3.MemberAddResponse;
+import dev.store.server.compat.etcd.v3.MemberListRequest;
+import dev.store.server.compat.etcd.v3.MemberListResponse;
+import dev.store.server.compat.etcd.v3.MemberPromoteRequest;
+import dev.store.server.compat.etcd.v3.MemberPromoteResponse;
+import dev.store.server.compat.etcd.v3.MemberRemoveRequest;
+import dev.store.server.compat.etcd.v3.MemberRemoveResponse;
+import dev.store.server.compat.etcd.v3.MemberUpdateRequest;
+import dev.store.server.compat.etcd.v3.MemberUpdateResponse;
+import dev.store.server.settings.TlsMode;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+
+/** etcd's cluster service. */
+final class EtcdCluster implements BindableService {
+    private final Replica replica;
+    private final EtcdHeaders headers;
+    private final PatientChanges changes;
+    private final Reads reads;
+    private final TlsMode tls;
+
+    EtcdCluster(EtcdParts parts, ScheduledExecutorService timer, TlsMode tls) {
+        this.reads = parts.reads();
+        this.tls = tls;
+        this.replica = parts.replica();
+        this.headers = parts.headers();
+        this.changes = new PatientChanges(replica::changeMembership, timer);
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return new ServiceMethods(ClusterGrpc.getServiceDescriptor(), Caller.ETCD)
+                .answer(ClusterGrpc.getMemberListMethod(), Rule.known(), this::memberList)
+                .answer(ClusterGrpc.getMemberAddMethod(), EtcdRules.manage(), this::memberAdd)
+                .answer(ClusterGrpc.getMemberPromoteMethod(), EtcdRules.manage(), this::memberPromote)
+                .answer(ClusterGrpc.getMemberRemoveMethod(), EtcdRules.manage(), this::memberRemove)
+                .answer(ClusterGrpc.getMemberUpdateMethod(), EtcdRules.manage(), this::memberUpdate)
+                .bound();
+    }
+
+    private CompletableFuture<MemberListResponse> memberList(Caller caller, MemberListRequest request) {
+        MemberUrls urls = MemberUrls.forCurrentCall(tls);
+        CompletableFuture<?> current = request.getLinearizable()
+                ? reads.fresh(ReadOptions.getDefaultInstance())
+                : CompletableFuture.completedFuture(null);
+        return current.thenApply(done -> MemberListResponse.newBuilder()
+                .setHeader(headers.withoutRevision())
+                .addAllMembers(members(urls))
+                .build());
+    }
+
+    /** A voter is added as a learner, and promoted as soon as it has caught up. */
+    private CompletableFuture<MemberAddResponse> memberAdd(Caller caller, MemberAddRequest request) {
+        MemberUrls urls = MemberUrls.forCurrentCall(tls);
+        AddLearnerChange member = urls.parse(request.getPeerURLsList());
+        CompletableFuture<Void> added =
+                changes.whenFree(change(caller).setAddLearner(member).build());
+        CompletableFuture<Void> done = request.getIsLearner()
+                ? added
+                : added.thenCompose(learning -> changes.onceReady(promotion(caller, member.getName())));
+        return done.thenApply(changed -> MemberAddResponse.newBuilder()
+                .setHeader(headers.withoutRevision())
+                .setMember(Member.newBuilder()
+                        .setID(idOf(member.getName()))
+                        .addPeerURLs(urls.peer(member.getRaftEndpoint()))
+                        .setIsLearner(request.getIsLearner()))
+                .addAllMembers(members(urls))
+                .build());
+    }
+
+    private static MembershipChange.Builder change(Caller caller) {
+        return MembershipChange.newBuilder().setAsker(caller.asker());
+    }
+
+    private static MembershipChange promotion(Caller caller, String name) {
+        return change(caller).setPromote(name).build();
+    }
+
+    private CompletableFuture<MemberPromoteResponse> memberPromote(Caller caller, MemberPromoteRequest request) {
+        MemberUrls urls = MemberUrls.forCurrentCall(tls);
+        MemberAddress member = named(request.getID());
+        if (!member.learner()) {
+            throw EtcdErrors.memberNotLearner();
+        }
+        return changes.whenFree(promotion(caller, member.name())).thenApply(done -> MemberPromoteResponse.newBuilder()
+                .setHeader(headers.withoutRevision())
+                .addAllMembers(members(urls))
+                .build());
+    }
+
+    private CompletableFuture<MemberRemoveResponse> memberRemove(Caller caller, MemberRemoveRequest request) {
+        MemberUrls urls = MemberUrls.forCurrentCall(tls);
+        MemberAddress member = named(request.getID());
+        return changes.whenFree(change(caller).setRemove(member.name()).build())
+                .thenApply(done -> MemberRemoveResponse.newBuilder()
+                        .setHeader(headers.withoutRevision())
+                        .addAllMembers(members(urls).stream()
+                                .filter(each -> each.getID() != request.getID())
+                                .toList())
+                        .build());
+    }
+
+    /** A member keeps its addresses for as long as it is one. */
+    private CompletableFuture<MemberUpdateResponse> memberUpdate(Caller caller, MemberUpdateRequest request) {
+        MemberUrls urls = MemberUrls.forCurrentCall(tls);
+        MemberAddress member = named(request.getID());
+        String url = urls.peer(member.raftEndpoint());
+        if (!urls.nameOnly(request.getPeerURLsList(), member.raftEndpoint())) {
+            throw EtcdErrors.refused("member \"" + member.name() + "\" is reached at " + url
+                    + " and cannot be moved (expected: that URL; to move it, remove it and add it again)");
+        }
+        return CompletableFuture.completedFuture(MemberUpdateResponse.newBuilder()
+                .setHeader(headers.withoutRevision())
+                .addAllMembers(members(urls))
+                .build());
+    }
+
+    private MemberAddress named(long id) {
+        return replica.info().members().stream()
+                .filter(member -> member.id() == id)
+                .findFirst()
+                .orElseThrow(EtcdErrors::memberNotFound);
+    }
+
+    /** The id of a member that this one may not have heard of yet. */
+    private long idOf(String name) {
+        return replica.info().members().stream()
+                .filter(member -> member.name().equals(name))
+                .mapToLong(MemberAddress::id)
+                .findFirst()
+                .orElse(0);
+    }
+
+    private List<Member> members(MemberUrls urls) {
+        ReplicaInfo info = replica.info();
+        return info.members().stream()
+                .map(member -> Member.newBuilder()
+                        .setID(member.id())
+                        .setName(member.name())
+                        .addPeerURLs(urls.peer(member.raftEndpoint()))
+                        .addClientURLs(urls.client(member.clientEndpoint()))
+                        .setIsLearner(member.learner())
+                        .build())
+                .toList();
+    }
+}

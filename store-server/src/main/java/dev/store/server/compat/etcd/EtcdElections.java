@@ -1,0 +1,158 @@
+package dev.store.server.compat.etcd;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.ReadOptions;
+import dev.store.raft.Caller;
+import dev.store.raft.keyspace.KeyRecord;
+import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.keyspace.ScopedKey;
+import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.compat.etcd.Line.Place;
+import dev.store.server.compat.etcd.v3.CampaignRequest;
+import dev.store.server.compat.etcd.v3.CampaignResponse;
+import dev.store.server.compat.etcd.v3.ElectionGrpc;
+import dev.store.server.compat.etcd.v3.KeyValue;
+import dev.store.server.compat.etcd.v3.LeaderKey;
+import dev.store.server.compat.etcd.v3.LeaderRequest;
+import dev.store.server.compat.etcd.v3.LeaderResponse;
+import dev.store.server.compat.etcd.v3.ProclaimRequest;
+import dev.store.server.compat.etcd.v3.ProclaimResponse;
+import dev.store.server.compat.etcd.v3.ResignRequest;
+import dev.store.server.compat.etcd.v3.ResignResponse;
+import dev.store.server.core.quota.Quotas;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCallStreamObserver;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** etcd's election service: a line whose first one is elected and shows a value. */
+final class EtcdElections implements BindableService {
+    private final Line line;
+    private final Quotas quotas;
+    private final EtcdParts parts;
+    private final Set<ObserveCall> observers = ConcurrentHashMap.newKeySet();
+
+    EtcdElections(Line line, Quotas quotas) {
+        this.quotas = quotas;
+        this.line = line;
+        this.parts = line.parts();
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return new ServiceMethods(ElectionGrpc.getServiceDescriptor(), Caller.ETCD)
+                .serve(ElectionGrpc.getCampaignMethod(), EtcdRules.stand(request -> request.getName()), this::campaign)
+                .answer(
+                        ElectionGrpc.getProclaimMethod(),
+                        EtcdRules.write(request -> request.getLeader().getKey()),
+                        this::proclaim)
+                .answer(
+                        ElectionGrpc.getResignMethod(),
+                        EtcdRules.write(request -> request.getLeader().getKey()),
+                        this::resign)
+                .answer(ElectionGrpc.getLeaderMethod(), EtcdRules.look(request -> request.getName()), this::leader)
+                .serve(ElectionGrpc.getObserveMethod(), EtcdRules.look(request -> request.getName()), this::observe)
+                .bound();
+    }
+
+    private void campaign(Caller caller, CampaignRequest request, ServerCallStreamObserver<CampaignResponse> call) {
+        new LineCall<>(
+                        caller,
+                        line,
+                        call,
+                        (place, revision) -> CampaignResponse.newBuilder()
+                                .setHeader(parts.headers().at(revision))
+                                .setLeader(LeaderKey.newBuilder()
+                                        .setName(request.getName())
+                                        .setKey(place.key())
+                                        .setRev(place.madeAt())
+                                        .setLease(place.lease()))
+                                .build(),
+                        "election: session expired")
+                .start(entered -> entered.enter(
+                                caller, Line.prefix(request.getName()), request.getLease(), request.getValue())
+                        .thenCompose(place -> shown(caller, place, request.getValue())));
+    }
+
+    /** A lease that stands in the line already may show another value than it did. */
+    private CompletableFuture<Place> shown(Caller caller, Place place, ByteString value) {
+        return place.value().equals(value)
+                ? CompletableFuture.completedFuture(place)
+                : line.show(caller, place.key(), place.madeAt(), place.lease(), value)
+                        .thenApply(result -> place);
+    }
+
+    private CompletableFuture<ProclaimResponse> proclaim(Caller caller, ProclaimRequest request) {
+        LeaderKey leader = present(request.hasLeader(), request.getLeader());
+        return line.show(caller, leader.getKey(), leader.getRev(), leader.getLease(), request.getValue())
+                .thenApply(result -> {
+                    if (!result.getTxn().getSucceeded()) {
+                        throw EtcdErrors.plain("election: not leader");
+                    }
+                    return ProclaimResponse.newBuilder()
+                            .setHeader(parts.headers().at(result.getRevision()))
+                            .build();
+                });
+    }
+
+    private CompletableFuture<ResignResponse> resign(Caller caller, ResignRequest request) {
+        LeaderKey leader = present(request.hasLeader(), request.getLeader());
+        return line.leave(caller, leader.getKey(), leader.getRev()).thenApply(result -> ResignResponse.newBuilder()
+                .setHeader(parts.headers().at(result.getRevision()))
+                .build());
+    }
+
+    private static LeaderKey present(boolean given, LeaderKey leader) {
+        if (!given) {
+            throw EtcdErrors.plain("\"leader\" field must be provided");
+        }
+        if (leader.getKey().isEmpty()) {
+            throw EtcdErrors.emptyKey();
+        }
+        return leader;
+    }
+
+    private CompletableFuture<LeaderResponse> leader(Caller caller, LeaderRequest request) {
+        return parts.reads().large(ReadOptions.getDefaultInstance(), view -> {
+            KeyValue first = first(view, Line.prefix(request.getName()));
+            if (first == null) {
+                throw EtcdErrors.plain("election: no leader");
+            }
+            return LeaderResponse.newBuilder()
+                    .setHeader(parts.headers().at(view.revision()))
+                    .setKv(first)
+                    .build();
+        });
+    }
+
+    private static @Nullable KeyValue first(KeyspaceView view, ByteString prefix) {
+        ByteString key = ByteString.EMPTY;
+        KeyRecord oldest = null;
+        try (KeyspaceView.KeyCursor cursor = view.scan(KeySelection.prefix(prefix), 0)) {
+            while (cursor.next()) {
+                KeyRecord found = cursor.keyRecord();
+                if (oldest == null || found.createRevision() < oldest.createRevision()) {
+                    key = ScopedKey.key(cursor.scopedKey());
+                    oldest = found;
+                }
+            }
+        }
+        return oldest == null ? null : Entries.of(key, oldest, true);
+    }
+
+    private void observe(Caller caller, LeaderRequest request, ServerCallStreamObserver<LeaderResponse> call) {
+        quotas.countCallAsWatch(caller.namespace());
+        ObserveCall observer = new ObserveCall(parts, call, Line.prefix(request.getName()));
+        observers.add(observer);
+        var unused = observer.ended().thenRun(() -> observers.remove(observer));
+        observer.start();
+    }
+
+    /** Ends all streams, so that their callers go to another member. */
+    void stop() {
+        observers.forEach(ObserveCall::stop);
+    }
+}

@@ -1,0 +1,193 @@
+package dev.store.server.compat.etcd;
+
+import dev.store.api.v1.ReadConsistency;
+import dev.store.api.v1.ReadOptions;
+import dev.store.raft.Caller;
+import dev.store.raft.Replica;
+import dev.store.raft.ReplicaInfo;
+import dev.store.raft.ReplicaInfo.MemberAddress;
+import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.server.core.grpc.Reads;
+import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.compat.etcd.v3.AlarmMember;
+import dev.store.server.compat.etcd.v3.AlarmRequest;
+import dev.store.server.compat.etcd.v3.AlarmRequest.AlarmAction;
+import dev.store.server.compat.etcd.v3.AlarmResponse;
+import dev.store.server.compat.etcd.v3.AlarmType;
+import dev.store.server.compat.etcd.v3.DefragmentRequest;
+import dev.store.server.compat.etcd.v3.DefragmentResponse;
+import dev.store.server.compat.etcd.v3.DowngradeInfo;
+import dev.store.server.compat.etcd.v3.DowngradeRequest;
+import dev.store.server.compat.etcd.v3.DowngradeResponse;
+import dev.store.server.compat.etcd.v3.HashKVRequest;
+import dev.store.server.compat.etcd.v3.HashKVResponse;
+import dev.store.server.compat.etcd.v3.HashRequest;
+import dev.store.server.compat.etcd.v3.HashResponse;
+import dev.store.server.compat.etcd.v3.MaintenanceGrpc;
+import dev.store.server.compat.etcd.v3.MoveLeaderRequest;
+import dev.store.server.compat.etcd.v3.MoveLeaderResponse;
+import dev.store.server.compat.etcd.v3.SnapshotRequest;
+import dev.store.server.compat.etcd.v3.SnapshotResponse;
+import dev.store.server.compat.etcd.v3.StatusRequest;
+import dev.store.server.compat.etcd.v3.StatusResponse;
+import dev.store.server.core.snapshot.SnapshotStreams;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCallStreamObserver;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** etcd's maintenance service. */
+final class EtcdMaintenance implements BindableService {
+    private static final Logger LOG = LoggerFactory.getLogger(EtcdMaintenance.class);
+    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
+            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+            .build();
+
+    private static final long NEVER_COMPACTED = -1;
+
+    private final Replica replica;
+    private final Reads reads;
+    private final EtcdHeaders headers;
+    private final SnapshotStreams snapshots;
+
+    EtcdMaintenance(EtcdParts parts, SnapshotStreams snapshots) {
+        this.replica = parts.replica();
+        this.reads = parts.reads();
+        this.headers = parts.headers();
+        this.snapshots = snapshots;
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return new ServiceMethods(MaintenanceGrpc.getServiceDescriptor(), Caller.ETCD)
+                .answer(MaintenanceGrpc.getAlarmMethod(), EtcdRules.ALARM, this::alarm)
+                .answer(MaintenanceGrpc.getStatusMethod(), Rule.known(), this::status)
+                .answer(MaintenanceGrpc.getDefragmentMethod(), EtcdRules.manage(), this::defragment)
+                .answer(MaintenanceGrpc.getHashMethod(), EtcdRules.manage(), this::hash)
+                .answer(MaintenanceGrpc.getHashKVMethod(), EtcdRules.manage(), this::hashKV)
+                .serve(
+                        MaintenanceGrpc.getSnapshotMethod(),
+                        EtcdRules.<SnapshotRequest>manage().shown(),
+                        this::snapshot)
+                .answer(MaintenanceGrpc.getMoveLeaderMethod(), EtcdRules.manage(), this::moveLeader)
+                .answer(MaintenanceGrpc.getDowngradeMethod(), EtcdRules.manage(), this::downgrade)
+                .bound();
+    }
+
+    /** Reports {@code NOSPACE} while this member's disk is full. The alarm ends by itself, so there is none to deactivate. */
+    private CompletableFuture<AlarmResponse> alarm(Caller caller, AlarmRequest request) {
+        if (request.getAction() == AlarmAction.ACTIVATE) {
+            throw EtcdErrors.refused("action: ACTIVATE (expected: GET or DEACTIVATE; alarms cannot be raised here)");
+        }
+        return replica.localCalls().status().thenApply(status -> {
+            AlarmResponse.Builder response = AlarmResponse.newBuilder().setHeader(headers.now());
+            boolean asked = request.getAlarm() == AlarmType.NONE || request.getAlarm() == AlarmType.NOSPACE;
+            if (request.getAction() == AlarmAction.GET
+                    && asked
+                    && status.getStorage().getFull()) {
+                response.addAlarms(AlarmMember.newBuilder()
+                        .setMemberID(replica.info().memberId())
+                        .setAlarm(AlarmType.NOSPACE));
+            }
+            return response.build();
+        });
+    }
+
+    private CompletableFuture<DowngradeResponse> downgrade(Caller caller, DowngradeRequest request) {
+        return CompletableFuture.completedFuture(DowngradeResponse.newBuilder()
+                .setHeader(headers.now())
+                .setVersion(Downgrades.answer(request))
+                .build());
+    }
+
+    private CompletableFuture<StatusResponse> status(Caller caller, StatusRequest request) {
+        return status();
+    }
+
+    /** Of this member, so it is there at once. */
+    CompletableFuture<StatusResponse> status() {
+        return replica.localCalls().status().thenApply(status -> {
+            ReplicaInfo info = replica.info();
+            long size = status.getStorage().getDbSizeBytes();
+            long live = status.getStorage().getLiveBytes();
+            StatusResponse.Builder answer = StatusResponse.newBuilder()
+                    .setHeader(headers.at(info.revision()))
+                    .setVersion(EtcdFace.VERSION)
+                    .setStorageVersion(EtcdFace.CLUSTER_VERSION)
+                    .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
+                    // Only the disk limits the database.
+                    .setDbSizeQuota(size + status.getStorage().getFreeBytes())
+                    .setDbSize(size)
+                    // Not known before the first file of the database is written, when nothing can be given back
+                    // either.
+                    .setDbSizeInUse(live == 0 ? size : Math.min(live, size))
+                    .setLeader(leader(info))
+                    .setRaftIndex(status.getLog().getCommittedIndex())
+                    .setRaftTerm(info.term())
+                    .setRaftAppliedIndex(status.getLog().getAppliedIndex())
+                    .addAllErrors(status.getProblemsList())
+                    .setIsLearner(info.members().stream()
+                            .anyMatch(
+                                    member -> member.learner() && member.name().equals(info.name())));
+            if (answer.getLeader() == 0) {
+                answer.addErrors("etcdserver: no leader");
+            }
+            return answer.build();
+        });
+    }
+
+    private static long leader(ReplicaInfo info) {
+        return info.members().stream()
+                .filter(member -> member.name().equals(info.leader()))
+                .mapToLong(MemberAddress::id)
+                .findFirst()
+                .orElse(0);
+    }
+
+    /** Does nothing: RocksDB gives space back by itself, all the time. */
+    private CompletableFuture<DefragmentResponse> defragment(Caller caller, DefragmentRequest request) {
+        LOG.info("defragmentation was asked for: nothing to do, the storage gives space back by itself");
+        return CompletableFuture.completedFuture(DefragmentResponse.newBuilder()
+                .setHeader(headers.withoutRevision())
+                .build());
+    }
+
+    private CompletableFuture<HashResponse> hash(Caller caller, HashRequest request) {
+        return reads.large(LOCAL, view -> HashResponse.newBuilder()
+                .setHeader(headers.at(view.revision()))
+                .setHash(hash(view, 0))
+                .build());
+    }
+
+    private CompletableFuture<HashKVResponse> hashKV(Caller caller, HashKVRequest request) {
+        return reads.large(LOCAL, view -> HashKVResponse.newBuilder()
+                .setHeader(headers.at(view.revision()))
+                .setHash(hash(view, Math.max(0, request.getRevision())))
+                .setHashRevision(request.getRevision() > 0 ? request.getRevision() : view.revision())
+                .setCompactRevision(view.compactRevision() == 0 ? NEVER_COMPACTED : view.compactRevision())
+                .build());
+    }
+
+    /** Half of the bits, mixed with the others. */
+    private static int hash(KeyspaceView view, long revision) {
+        return Long.hashCode(view.hash(revision).hash());
+    }
+
+    private void snapshot(Caller caller, SnapshotRequest request, ServerCallStreamObserver<SnapshotResponse> call) {
+        snapshots.start(new SnapshotBlobs(call, headers));
+    }
+
+    private CompletableFuture<MoveLeaderResponse> moveLeader(Caller caller, MoveLeaderRequest request) {
+        MemberAddress target = replica.info().members().stream()
+                .filter(member -> member.id() == request.getTargetID() && !member.learner())
+                .findFirst()
+                .orElseThrow(EtcdErrors::badTransferee);
+        return replica.transferLeadership(caller.asker(), target.name())
+                .thenApply(done -> MoveLeaderResponse.newBuilder()
+                        .setHeader(headers.withoutRevision())
+                        .build());
+    }
+}

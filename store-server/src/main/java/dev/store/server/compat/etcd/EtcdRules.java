@@ -1,0 +1,112 @@
+package dev.store.server.compat.etcd;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessKind;
+import dev.store.raft.access.Demand;
+import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.Rights;
+import dev.store.raft.keyspace.RequestRights;
+import dev.store.raft.keyspace.TxnRequests;
+import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.grpc.Rule;
+import dev.store.server.compat.etcd.v3.AlarmRequest;
+import dev.store.server.compat.etcd.v3.DeleteRangeRequest;
+import dev.store.server.compat.etcd.v3.PutRequest;
+import dev.store.server.compat.etcd.v3.RangeRequest;
+import dev.store.server.compat.etcd.v3.TxnRequest;
+import dev.store.server.compat.etcd.v3.WatchRequest;
+import java.util.function.Function;
+
+/** Which rights calls of etcd's protocol need: those of the same calls of Store's own. */
+final class EtcdRules {
+    private static final AccessKind KEYS = AccessKind.ACCESS_KIND_KEYS;
+
+    private static final Demand ACCESS = Demand.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
+
+    static final Rule<RangeRequest> RANGE =
+            Rule.read(KEYS, request -> NameSpan.of(KeySelection.of(request.getKey(), request.getRangeEnd())));
+
+    static final Rule<PutRequest> PUT = Rule.changes(
+            (rights, caller, request) -> RequestRights.demand(rights, caller.namespace(), TxnForm.put(request)));
+
+    static final Rule<DeleteRangeRequest> DELETE = Rule.changes(
+            (rights, caller, request) -> RequestRights.demand(rights, caller.namespace(), TxnForm.delete(request)));
+
+    static final Rule<TxnRequest> TXN = new Rule<>(
+            (rights, caller, request) -> {
+                RequestRights.demand(rights, caller.namespace(), TxnForm.txn(request));
+                // An empty transaction names no key, but returns the revision.
+                rights.demandAny();
+            },
+            request -> !TxnRequests.writes(TxnForm.txn(request)),
+            false);
+
+    static final Rule<WatchRequest> WATCH = Rule.<WatchRequest>shows((rights, caller, request) -> {
+                if (request.hasCreateRequest()) {
+                    demandWatch(rights, caller.namespace(), request);
+                } else {
+                    rights.demandAny();
+                }
+            })
+            .each();
+
+    /** Every known caller may list alarms. The other actions are for operators. */
+    static final Rule<AlarmRequest> ALARM = Rule.shows((rights, caller, request) -> {
+        if (request.getAction() == AlarmRequest.AlarmAction.GET) {
+            rights.demandAny();
+        } else {
+            rights.demand(Demand.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE));
+        }
+    });
+
+    private EtcdRules() {}
+
+    static void demandWatch(Rights rights, String namespace, WatchRequest request) {
+        ByteString key = request.getCreateRequest().getKey();
+        ByteString end = request.getCreateRequest().getRangeEnd();
+        rights.demand(Demand.read(KEYS, namespace, NameSpan.of(KeySelection.of(key, end))));
+    }
+
+    /** To stand in a line, whose keys begin with its name. */
+    static <Q> Rule<Q> stand(Function<Q, ByteString> name) {
+        return Rule.write(KEYS, request -> NameSpan.prefix(Line.prefix(name.apply(request))));
+    }
+
+    /** To see who is first in a line. */
+    static <Q> Rule<Q> look(Function<Q, ByteString> name) {
+        return Rule.read(KEYS, request -> NameSpan.prefix(Line.prefix(name.apply(request))));
+    }
+
+    /** To change a key. */
+    static <Q> Rule<Q> write(Function<Q, ByteString> key) {
+        return Rule.write(KEYS, request -> NameSpan.of(key.apply(request)));
+    }
+
+    /** To see a user, which everybody may see of itself. */
+    static <Q> Rule<Q> ofSelf(Function<Q, String> user) {
+        return Rule.shows((rights, caller, request) -> {
+            if (caller.principal().isEmpty() || !caller.principal().equals(user.apply(request))) {
+                rights.demand(ACCESS);
+            } else {
+                rights.demandNothing();
+            }
+        });
+    }
+
+    /** To see a role, which everybody may see who has it. */
+    static <Q> Rule<Q> ofOwnRole(Gate gate, Function<Q, String> role) {
+        return Rule.shows((rights, caller, request) -> {
+            if (!gate.table().rolesOf(caller).contains(role.apply(request))) {
+                rights.demand(ACCESS);
+            } else {
+                rights.demandNothing();
+            }
+        });
+    }
+
+    /** To look after members, snapshots and history. */
+    static <Q> Rule<Q> manage() {
+        return Rule.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE);
+    }
+}

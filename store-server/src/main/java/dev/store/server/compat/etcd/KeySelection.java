@@ -1,0 +1,69 @@
+package dev.store.server.compat.etcd;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
+import dev.store.api.v1.KeySelector;
+import dev.store.api.v1.KeySpan;
+import dev.store.raft.keyspace.KeyRange;
+import dev.store.raft.keyspace.Requests;
+import dev.store.raft.keyspace.ScopedKey;
+import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
+
+/** What etcd's pair of key and range end means. */
+final class KeySelection {
+    private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
+    private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
+
+    private static final ByteString LAST_KEY = ByteString.fromHex("ff".repeat(Limits.KEY_BYTES));
+
+    /** Holds no key that can exist, since no key is empty. */
+    private static final KeySelector NOTHING =
+            KeySelector.newBuilder().setSpan(KeySpan.newBuilder().setEnd(ZERO)).build();
+
+    private KeySelection() {}
+
+    /** The keys that are meant; an end that does not lie behind the key is no error in etcd, but no key either. */
+    static KeySelector of(ByteString key, ByteString rangeEnd) {
+        if (rangeEnd.isEmpty()) {
+            return KeySelector.newBuilder().setKey(key).build();
+        }
+        ByteString start = storable(key);
+        ByteString end = rangeEnd.equals(ZERO) ? null : storable(rangeEnd);
+        if (start == null || (end != null && ORDER.compare(start, end) >= 0)) {
+            return NOTHING;
+        }
+        return KeySelector.newBuilder()
+                .setSpan(KeySpan.newBuilder().setStart(start).setEnd(end == null ? ByteString.EMPTY : end))
+                .build();
+    }
+
+    /**
+     * The first key at or after a bound that is short enough to exist; null if there is none. A client that pages through a range
+     * appends a zero byte to the last key, which may have the maximum length already.
+     */
+    private static @Nullable ByteString storable(ByteString bound) {
+        if (bound.size() <= Limits.KEY_BYTES) {
+            return bound;
+        }
+        ByteString prefix = bound.substring(0, Limits.KEY_BYTES);
+        return prefix.equals(LAST_KEY) ? null : KeyRange.successor(prefix);
+    }
+
+    /** The same as scoped keys. */
+    static KeyRange range(ByteString key, ByteString rangeEnd) {
+        return Requests.range(ScopedKey.DEFAULT_NAMESPACE, of(key, rangeEnd));
+    }
+
+    /** All keys that start with a prefix. */
+    static KeyRange prefix(ByteString prefix) {
+        return Requests.range(
+                ScopedKey.DEFAULT_NAMESPACE,
+                KeySelector.newBuilder().setPrefix(prefix).build());
+    }
+
+    /** Whether no key can be meant. */
+    static boolean isEmpty(ByteString key, ByteString rangeEnd) {
+        return !rangeEnd.isEmpty() && !rangeEnd.equals(ZERO) && ORDER.compare(key, rangeEnd) >= 0;
+    }
+}

@@ -1,0 +1,107 @@
+package dev.store.server.compat.etcd;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.Grant;
+import dev.store.raft.access.NameSpan;
+import dev.store.raft.keyspace.ScopedKey;
+import dev.store.server.compat.etcd.v3.Permission;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Grants as etcd's permissions: to read and write keys of one namespace. Other grants of a role are not shown, and stay as they are
+ * when a permission is changed.
+ */
+final class Permissions {
+    private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
+    private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
+    private static final Comparator<NameSpan> BY_KEY =
+            Comparator.comparing(NameSpan::from, ORDER).thenComparing(span -> end(span), ORDER);
+
+    private static final AccessAction READ = AccessAction.ACCESS_ACTION_READ;
+    private static final AccessAction WRITE = AccessAction.ACCESS_ACTION_WRITE;
+
+    private Permissions() {}
+
+    /** What a role may do with keys, in their order. */
+    static List<Permission> of(List<Grant> grants) {
+        Map<NameSpan, Set<AccessAction>> actions = new TreeMap<>(BY_KEY);
+        for (Grant grant : grants) {
+            if (isAboutKeys(grant)) {
+                actions.computeIfAbsent(names(grant), span -> EnumSet.noneOf(AccessAction.class))
+                        .addAll(grant.getActionsList());
+            }
+        }
+        List<Permission> permissions = new ArrayList<>();
+        actions.forEach((span, allowed) -> {
+            boolean read = allowed.contains(READ);
+            boolean write = allowed.contains(WRITE);
+            if (read || write) {
+                permissions.add(Permission.newBuilder()
+                        .setPermType(
+                                !write
+                                        ? Permission.Type.READ
+                                        : read ? Permission.Type.READWRITE : Permission.Type.WRITE)
+                        .setKey(span.from().isEmpty() ? ZERO : span.from())
+                        .setRangeEnd(end(span))
+                        .build());
+            }
+        });
+        return permissions;
+    }
+
+    /** The grants after a permission was given, in place of one for the same keys. */
+    static List<Grant> with(List<Grant> grants, Permission permission) {
+        List<Grant> after = without(grants, permission.getKey(), permission.getRangeEnd());
+        Grant.Builder grant = Grant.newBuilder().setKind(AccessKind.ACCESS_KIND_KEYS);
+        if (permission.getPermType() != Permission.Type.WRITE) {
+            grant.addActions(READ);
+        }
+        if (permission.getPermType() != Permission.Type.READ) {
+            grant.addActions(WRITE);
+        }
+        after.add(grant.setNames(
+                        KeySelection.of(start(permission.getKey(), permission.getRangeEnd()), permission.getRangeEnd()))
+                .build());
+        return after;
+    }
+
+    /** The grants after a permission for just these keys was taken away; as many as before if there was none. */
+    static List<Grant> without(List<Grant> grants, ByteString key, ByteString rangeEnd) {
+        NameSpan span = NameSpan.of(KeySelection.of(start(key, rangeEnd), rangeEnd));
+        List<Grant> after = new ArrayList<>(grants);
+        after.removeIf(grant -> isAboutKeys(grant) && names(grant).equals(span));
+        return after;
+    }
+
+    /** The least key is a zero byte, by which etcd's clients mean all. */
+    private static ByteString start(ByteString key, ByteString rangeEnd) {
+        return key.equals(ZERO) && !rangeEnd.isEmpty() ? ByteString.EMPTY : key;
+    }
+
+    private static ByteString end(NameSpan span) {
+        if (span.equals(NameSpan.of(span.from()))) {
+            return ByteString.EMPTY;
+        }
+        ByteString to = span.to();
+        return to == null ? ZERO : to;
+    }
+
+    private static NameSpan names(Grant grant) {
+        return grant.hasNames() ? NameSpan.of(grant.getNames()) : NameSpan.ALL;
+    }
+
+    private static boolean isAboutKeys(Grant grant) {
+        return grant.getKind() == AccessKind.ACCESS_KIND_KEYS
+                && (grant.getNamespace().isEmpty()
+                        || grant.getNamespace().equals("*")
+                        || grant.getNamespace().equals(ScopedKey.DEFAULT_NAMESPACE));
+    }
+}

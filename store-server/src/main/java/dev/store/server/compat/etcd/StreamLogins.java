@@ -1,0 +1,89 @@
+package dev.store.server.compat.etcd;
+
+import dev.store.server.core.access.LoginRenewal;
+import dev.store.server.core.grpc.Gate;
+import dev.store.server.compat.etcd.v3.ElectionGrpc;
+import dev.store.server.compat.etcd.v3.LockGrpc;
+import io.grpc.ForwardingServerCall;
+import io.grpc.ForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+
+/**
+ * Keeps long calls independent of a token's lifetime: streams, and waits for a lock or an election. The login of such a call is renewed
+ * while the call is open.
+ *
+ * <p>A stream whose token is revoked nevertheless ends with {@code UNAVAILABLE}, because etcd's Go client gives its watches up after
+ * {@code UNAUTHENTICATED}. The client then logs in and resumes, or learns that its password is no longer valid.
+ */
+final class StreamLogins implements ServerInterceptor {
+    private final LoginRenewal renewal;
+
+    StreamLogins(LoginRenewal renewal) {
+        this.renewal = renewal;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        String token = isLong(call.getMethodDescriptor()) ? Gate.token(headers) : null;
+        if (token == null) {
+            return next.startCall(call, headers);
+        }
+        ServerCall.Listener<Q> listener = next.startCall(new Resumable<>(call), headers);
+        return new Holding<>(listener, renewal.hold(token));
+    }
+
+    private static boolean isLong(MethodDescriptor<?, ?> method) {
+        return method.getType() != MethodDescriptor.MethodType.UNARY
+                || LockGrpc.SERVICE_NAME.equals(method.getServiceName())
+                || ElectionGrpc.SERVICE_NAME.equals(method.getServiceName());
+    }
+
+    private static final class Resumable<Q, A> extends ForwardingServerCall.SimpleForwardingServerCall<Q, A> {
+        /** A call whose token was never valid must get the final error, or its client would retry forever. */
+        private volatile boolean served;
+
+        Resumable(ServerCall<Q, A> call) {
+            super(call);
+        }
+
+        @Override
+        public void sendMessage(A message) {
+            served = true;
+            super.sendMessage(message);
+        }
+
+        @Override
+        public void close(Status status, Metadata trailers) {
+            boolean resumable = served && status.getCode() == Status.Code.UNAUTHENTICATED;
+            super.close(resumable ? Status.UNAVAILABLE.withDescription(status.getDescription()) : status, trailers);
+        }
+    }
+
+    /** gRPC reports exactly one of the two ends of a call. */
+    private static final class Holding<Q> extends ForwardingServerCallListener.SimpleForwardingServerCallListener<Q> {
+        private final Runnable release;
+
+        Holding(ServerCall.Listener<Q> listener, Runnable release) {
+            super(listener);
+            this.release = release;
+        }
+
+        @Override
+        public void onCancel() {
+            release.run();
+            super.onCancel();
+        }
+
+        @Override
+        public void onComplete() {
+            release.run();
+            super.onComplete();
+        }
+    }
+}

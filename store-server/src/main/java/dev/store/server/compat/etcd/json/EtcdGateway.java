@@ -1,0 +1,199 @@
+package dev.store.server.compat.etcd.json;
+
+import com.google.protobuf.Message;
+import com.linecorp.armeria.common.AggregatedHttpRequest;
+import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.HttpRequest;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpResponseWriter;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.server.HttpService;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.store.api.Limits;
+import dev.store.api.error.GrpcErrors;
+import dev.store.server.compat.etcd.v3.DeleteRangeRequest;
+import dev.store.server.compat.etcd.v3.ElectionGrpc;
+import dev.store.server.compat.etcd.v3.LockGrpc;
+import dev.store.server.compat.etcd.v3.RangeRequest;
+import dev.store.server.compat.etcd.v3.RequestOp;
+import dev.store.server.compat.etcd.v3.TxnRequest;
+import dev.store.server.compat.etcd.v3.WatchGrpc;
+import dev.store.server.core.http.Calls;
+import dev.store.server.core.http.HttpErrors;
+import dev.store.server.core.http.LargeBodies;
+import dev.store.server.core.http.RequestTimeouts;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
+import io.grpc.Status;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * etcd's v3 protocol as JSON over HTTP. A path is a method, the body of the POST its request; a stream of answers is one
+ * JSON object {@code {"result":…}} a line. Calls wait for as long as their caller does.
+ */
+final class EtcdGateway implements HttpService {
+    /** From here on an answer is written as JSON beside the event loops. */
+    private static final int LARGE_BYTES = 256 << 10;
+
+    /** A transaction that returns no more values than this has a response of a few MiB at most. */
+    private static final int FEW_VALUES = 4;
+
+    /** The methods that wait for as long as the client stays connected. */
+    private static final Set<String> UNBOUNDED = Set.of(
+            WatchGrpc.getWatchMethod().getFullMethodName(),
+            LockGrpc.getLockMethod().getFullMethodName(),
+            ElectionGrpc.getCampaignMethod().getFullMethodName(),
+            ElectionGrpc.getObserveMethod().getFullMethodName());
+
+    private final Calls store;
+
+    EtcdGateway(Calls store) {
+        this.store = store;
+    }
+
+    @Override
+    public HttpResponse serve(ServiceRequestContext context, HttpRequest request) {
+        MethodDescriptor<Message, Message> method = EtcdPaths.method(context.path());
+        if (method == null) {
+            return HttpErrors.answer(
+                    Status.Code.NOT_FOUND, "path: " + context.path() + " (expected: one of etcd's, /v3/…)");
+        }
+        if (request.method() != HttpMethod.POST) {
+            return HttpErrors.notAllowed(HttpMethod.POST);
+        }
+        if (UNBOUNDED.contains(method.getFullMethodName())) {
+            RequestTimeouts.cancelWhenInputCloses(context);
+        }
+        return HttpResponse.of(
+                RequestTimeouts.readBodyThenWait(context, request).thenApply(whole -> call(context, method, whole)));
+    }
+
+    private HttpResponse call(
+            ServiceRequestContext context, MethodDescriptor<Message, Message> method, AggregatedHttpRequest request) {
+        List<Message> requests;
+        try {
+            requests = JsonMessages.parse(
+                    (PrototypeMarshaller<Message>) method.getRequestMarshaller(), request.contentUtf8());
+        } catch (IllegalArgumentException e) {
+            return HttpErrors.answer(Status.Code.INVALID_ARGUMENT, Objects.requireNonNullElse(e.getMessage(), "body"));
+        }
+        if (requests.stream().anyMatch(EtcdGateway::mayBeHuge)) {
+            return whole(LargeBodies.inTurn(context, () -> Calls.call(newCall(context, method), requests.get(0))
+                    .thenCompose(answer -> written(context, answer))));
+        }
+        ClientCall<Message, Message> call = newCall(context, method);
+        HttpResponse response =
+                switch (method.getType()) {
+                    case UNARY ->
+                        whole(Calls.call(call, requests.get(0)).thenCompose(answer -> written(context, answer)));
+                    default -> stream(method, call, requests);
+                };
+        // Whoever goes away gives the call up: a lock that is waited for must not be taken for nobody.
+        var unused = response.whenComplete().whenComplete((done, failure) -> {
+            if (failure != null) {
+                call.cancel("the caller is gone", failure);
+            }
+        });
+        return response;
+    }
+
+    /** Whether the answer may have up to {@link Limits#ETCD_RANGE_BYTES}. */
+    private static boolean mayBeHuge(Message request) {
+        if (request instanceof TxnRequest txn) {
+            return mayBeHuge(txn.getSuccessList()) || mayBeHuge(txn.getFailureList());
+        }
+        if (request instanceof DeleteRangeRequest delete) {
+            return !delete.getRangeEnd().isEmpty() && delete.getPrevKv();
+        }
+        return request instanceof RangeRequest range && !range.getRangeEnd().isEmpty() && !range.getCountOnly();
+    }
+
+    private static boolean mayBeHuge(List<RequestOp> branch) {
+        long values = branch.stream()
+                .filter(op -> op.hasRequestRange()
+                        || op.getRequestPut().getPrevKv()
+                        || op.getRequestDeleteRange().getPrevKv())
+                .count();
+        return values > FEW_VALUES
+                || branch.stream()
+                        .anyMatch(op -> op.hasRequestTxn()
+                                || mayBeHuge(op.getRequestRange())
+                                || mayBeHuge(op.getRequestDeleteRange()));
+    }
+
+    /** Answers are written as JSON, which must not hold up the threads that they come from. */
+    private ClientCall<Message, Message> newCall(
+            ServiceRequestContext context, MethodDescriptor<Message, Message> method) {
+        return store.by(context).newCall(method, CallOptions.DEFAULT.withExecutor(context.eventLoop()));
+    }
+
+    private static HttpResponse whole(CompletableFuture<HttpResponse> answer) {
+        return HttpResponse.of(answer.exceptionally(failure -> {
+            Status status = GrpcErrors.toGrpc(failure).getStatus();
+            return HttpErrors.answer(httpStatus(status.getCode()), status.getCode(), text(status));
+        }));
+    }
+
+    private static CompletableFuture<HttpResponse> written(ServiceRequestContext context, Message message) {
+        // A large one would hold up all connections of the node.
+        return message.getSerializedSize() < LARGE_BYTES
+                ? CompletableFuture.completedFuture(write(context, message))
+                : CompletableFuture.supplyAsync(() -> write(context, message), context.blockingTaskExecutor());
+    }
+
+    private static HttpResponse write(ServiceRequestContext context, Message message) {
+        List<HttpData> parts = JsonMessages.encode(message);
+        int bytes = parts.stream().mapToInt(HttpData::length).sum();
+        LargeBodies.hold(context, bytes);
+        HttpResponseWriter out = HttpResponse.streaming();
+        // Fails if the caller has gone.
+        boolean wanted = out.tryWrite(ResponseHeaders.builder(HttpStatus.OK)
+                .contentType(MediaType.JSON)
+                .contentLength(bytes)
+                .build());
+        for (HttpData part : parts) {
+            wanted = wanted && out.tryWrite(part);
+        }
+        out.close();
+        return out;
+    }
+
+    private static HttpResponse stream(
+            MethodDescriptor<Message, Message> method, ClientCall<Message, Message> call, List<Message> requests) {
+        HttpResponseWriter out = HttpResponse.streaming();
+        JsonLines lines = new JsonLines(out);
+        if (method.getType() == MethodDescriptor.MethodType.SERVER_STREAMING) {
+            ClientCalls.asyncServerStreamingCall(call, requests.get(0), lines);
+            return out;
+        }
+        StreamObserver<Message> sent = ClientCalls.asyncBidiStreamingCall(call, lines);
+        requests.forEach(sent::onNext);
+        if (!method.getFullMethodName().equals(WatchGrpc.getWatchMethod().getFullMethodName())) {
+            // A watch goes on after its last request; a keepalive has then been answered.
+            sent.onCompleted();
+        }
+        return out;
+    }
+
+    /** As in the gateway of etcd 3.6 and later, which no longer uses status 412. */
+    static HttpStatus httpStatus(Status.Code code) {
+        return code == Status.Code.FAILED_PRECONDITION
+                ? HttpStatus.BAD_REQUEST
+                : HttpStatus.valueOf(HttpErrors.statusOf(code));
+    }
+
+    static String text(Status status) {
+        return Objects.requireNonNullElse(
+                status.getDescription(), status.getCode().name());
+    }
+}

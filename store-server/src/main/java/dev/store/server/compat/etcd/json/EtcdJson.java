@@ -1,0 +1,34 @@
+package dev.store.server.compat.etcd.json;
+
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
+import dev.store.server.core.http.Calls;
+import dev.store.server.core.http.Guest;
+import dev.store.server.core.http.HttpErrors;
+import dev.store.server.core.http.Routes;
+
+/** The routes of etcd's JSON gateway. */
+public final class EtcdJson implements Guest {
+    /** JSON is one more encoding of the same interface as etcd over gRPC. */
+    private static final String INTERFACE = "etcd";
+
+    private final String version;
+
+    /** @param version what {@code /version} answers */
+    public EtcdJson(String version) {
+        this.version = version;
+    }
+
+    @Override
+    public void open(Routes routes, Calls store) {
+        routes.addPublic(
+                        "/version",
+                        (context, request) -> request.method() == HttpMethod.GET
+                                ? HttpResponse.of(HttpStatus.OK, MediaType.JSON, version)
+                                : HttpErrors.notAllowed(HttpMethod.GET))
+                .addBelow("/v3/", INTERFACE, new EtcdGateway(store))
+                .addBelow("/v3beta/", INTERFACE, new EtcdGateway(store));
+    }
+}

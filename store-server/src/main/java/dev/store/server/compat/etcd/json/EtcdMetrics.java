@@ -1,0 +1,63 @@
+package dev.store.server.compat.etcd.json;
+
+import dev.store.server.compat.etcd.v3.StatusResponse;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** What dashboards and alerts for etcd look at, in its names and Prometheus' text, as far as it means the same here. */
+public final class EtcdMetrics {
+    private static final Path LINUX_MEMORY = Path.of("/proc/self/status");
+
+    private final StringBuilder text = new StringBuilder();
+
+    private EtcdMetrics() {}
+
+    /** The lines for a member in this state. */
+    public static String text(StatusResponse status) {
+        EtcdMetrics metrics = new EtcdMetrics();
+        long self = status.getHeader().getMemberId();
+        metrics.gauge("etcd_server_has_leader", "Whether a leader is known.", status.getLeader() == 0 ? 0 : 1);
+        metrics.gauge("etcd_server_is_leader", "Whether this member leads.", status.getLeader() == self ? 1 : 0);
+        metrics.gauge("etcd_server_is_learner", "Whether this member has no vote.", status.getIsLearner() ? 1 : 0);
+        metrics.gauge(
+                "etcd_server_version{server_version=\"" + status.getVersion() + "\"}", "Version of the protocol.", 1);
+        metrics.gauge(
+                "etcd_server_proposals_committed_total", "Index of the last committed entry.", status.getRaftIndex());
+        metrics.gauge(
+                "etcd_server_proposals_applied_total",
+                "Index of the last applied entry.",
+                status.getRaftAppliedIndex());
+        metrics.gauge("etcd_mvcc_db_total_size_in_bytes", "Size of the storage.", status.getDbSize());
+        metrics.gauge(
+                "etcd_mvcc_db_total_size_in_use_in_bytes", "Size of what is not deleted.", status.getDbSizeInUse());
+        metrics.gauge(
+                "etcd_debugging_mvcc_current_revision",
+                "Newest revision.",
+                status.getHeader().getRevision());
+        residentBytes()
+                .ifPresent(
+                        bytes -> metrics.gauge("process_resident_memory_bytes", "Memory that the process has.", bytes));
+        return metrics.text.toString();
+    }
+
+    /** Known on Linux only. */
+    private static Optional<Long> residentBytes() {
+        try (Stream<String> lines = Files.lines(LINUX_MEMORY)) {
+            return lines.filter(line -> line.startsWith("VmRSS:"))
+                    .map(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
+                    .findFirst();
+        } catch (IOException | RuntimeException e) {
+            return Optional.empty();
+        }
+    }
+
+    private void gauge(String name, String help, long value) {
+        String family = name.replaceFirst("\\{.*", "");
+        text.append("# HELP ").append(family).append(' ').append(help).append('\n');
+        text.append("# TYPE ").append(family).append(" gauge\n");
+        text.append(name).append(' ').append(value).append('\n');
+    }
+}

@@ -1,0 +1,131 @@
+package dev.store.server.compat.etcd.json;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MappingIterator;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
+import com.linecorp.armeria.common.HttpData;
+import dev.store.server.core.http.JsonFault;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Messages as JSON, as etcd's gateway writes them: fields by the names of the proto, bytes in base64, 64-bit numbers as
+ * strings, and nothing for what has its default.
+ */
+final class JsonMessages {
+    private static final JsonFormat.Printer PRINTER =
+            JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
+    private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
+    private static final ObjectMapper MAPPER = new ObjectMapper();
+
+    private JsonMessages() {}
+
+    static String print(Message message) {
+        try {
+            return PRINTER.print(message);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("an answer cannot be written as JSON", e);
+        }
+    }
+
+    /** As {@link #print}, in parts: in one piece, a large answer would stand in memory three times. */
+    static List<HttpData> encode(Message message) {
+        Parts parts = new Parts();
+        try (Writer writer = new OutputStreamWriter(parts, StandardCharsets.UTF_8)) {
+            PRINTER.appendTo(message, writer);
+        } catch (IOException e) {
+            throw new IllegalStateException("an answer cannot be written as JSON", e);
+        }
+        return parts.done;
+    }
+
+    /** Collects what is written in parts of limited length. */
+    private static final class Parts extends OutputStream {
+        private static final int BYTES = 64 << 10;
+
+        private final List<HttpData> done = new ArrayList<>();
+        private byte[] part = new byte[1 << 10];
+        private int length;
+
+        @Override
+        public void write(int b) {
+            write(new byte[] {(byte) b}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int from, int count) {
+            int written = 0;
+            while (written < count) {
+                if (length == part.length) {
+                    grow();
+                }
+                int now = Math.min(count - written, part.length - length);
+                System.arraycopy(bytes, from + written, part, length, now);
+                length += now;
+                written += now;
+            }
+        }
+
+        private void grow() {
+            if (part.length < BYTES) {
+                part = Arrays.copyOf(part, 2 * part.length);
+            } else {
+                finish();
+                part = new byte[BYTES];
+            }
+        }
+
+        private void finish() {
+            done.add(HttpData.wrap(part, 0, length));
+            length = 0;
+        }
+
+        @Override
+        public void close() {
+            finish();
+        }
+    }
+
+    /**
+     * The requests of a body: one JSON object after the other. An empty body is one request with nothing in it.
+     *
+     * @throws IllegalArgumentException whose message says what is wrong
+     */
+    static List<Message> parse(PrototypeMarshaller<Message> type, String body) {
+        Message prototype = type.getMessagePrototype();
+        List<Message> messages = new ArrayList<>();
+        try (MappingIterator<JsonNode> values = MAPPER.readerFor(JsonNode.class).readValues(body)) {
+            while (values.hasNext()) {
+                Message.Builder builder = prototype.newBuilderForType();
+                PARSER.merge(values.next().toString(), builder);
+                messages.add(builder.build());
+            }
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("body: " + e.getMessage(), e);
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException("body: " + JsonFault.reason(e) + " (expected: JSON)", e);
+        } catch (RuntimeException e) {
+            // The iterator wraps what it meets.
+            throw new IllegalArgumentException("body: " + cause(e) + " (expected: JSON)", e);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return messages.isEmpty() ? List.of(prototype) : messages;
+    }
+
+    private static String cause(RuntimeException e) {
+        return e.getCause() instanceof JsonProcessingException json ? JsonFault.reason(json) : e.toString();
+    }
+}

@@ -1,0 +1,146 @@
+package dev.store.server.compat.eureka;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.store.api.v1.InstanceRef;
+import dev.store.api.v1.InstanceState;
+import dev.store.server.core.records.Instances;
+import dev.store.server.core.records.KnownInstance;
+import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.KnownServices;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Services as Eureka's applications. Names that differ only in letter case are one application.
+ *
+ * <p>An id is unique within an application. The registry can still hold it twice, on two nodes: released versions allowed that, and
+ * two first registrations can race. The newest registration then hides the others, which get no renewals and expire.
+ */
+final class Applications {
+    static final String NAMESPACE = "default";
+
+    private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
+    private static final Comparator<Shown> BY_AGE =
+            Comparator.comparingLong(shown -> shown.state().getModRevision());
+
+    private final KnownServices services;
+
+    Applications(KnownServices services) {
+        this.services = services;
+    }
+
+    /** The names of all applications. */
+    Set<String> names() {
+        return services.names(NAMESPACE).stream()
+                .map(Shown::application)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** The services of an application; empty if it is unknown. */
+    List<KnownService> of(String application) {
+        return services.spellings(NAMESPACE, application).stream()
+                .map(name -> services.service(NAMESPACE, name))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** The instances of an application's services, by id. */
+    static Map<String, Shown> instances(List<KnownService> services) {
+        Map<String, Shown> instances = new LinkedHashMap<>();
+        for (KnownService service : services) {
+            for (InstanceState state : service.instances()) {
+                Shown shown = new Shown(state, service.isProtected());
+                instances.merge(shown.id(), shown, (one, other) -> BY_AGE.compare(one, other) > 0 ? one : other);
+            }
+        }
+        return instances;
+    }
+
+    /** All registrations of an id, the newest first. */
+    static List<Shown> withId(List<KnownService> services, String id) {
+        List<Shown> found = new ArrayList<>(1);
+        for (KnownService service : services) {
+            for (InstanceState state : service.instances()) {
+                if (id.endsWith(state.getInstance().getId())) {
+                    found.add(new Shown(state, service.isProtected()));
+                }
+            }
+        }
+        found.removeIf(shown -> !shown.id().equals(id));
+        found.sort(BY_AGE.reversed());
+        return found;
+    }
+
+    /** The instance with an id; null if there is none. */
+    static @Nullable Shown find(List<KnownService> services, String id) {
+        List<Shown> found = withId(services, id);
+        return found.isEmpty() ? null : found.get(0);
+    }
+
+    /** The instance with this key as it was registered, without what it inherits from its node; null if there is none. */
+    @Nullable
+    KnownInstance stored(InstanceRef ref) {
+        return services.withId(NAMESPACE, ref.getId()).stream()
+                .filter(known -> Instances.ref(known.registered()).equals(ref))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** The instances of all applications. */
+    Stream<Shown> all() {
+        return names().stream().flatMap(name -> instances(of(name)).values().stream());
+    }
+
+    /** The document of one application. */
+    static ObjectNode application(String name, Collection<Shown> instances) {
+        ObjectNode json = JSON.objectNode().put("name", name);
+        ArrayNode list = json.putArray("instance");
+        instances.forEach(shown -> list.add(shown.json()));
+        return json;
+    }
+
+    /** The document of all applications, with the wanted instances only. */
+    ObjectNode list(Predicate<Shown> wanted, long version) {
+        List<Shown> instances = all().filter(wanted).toList();
+        return list(instances.stream().map(Shown::json), hash(instances.stream()), version);
+    }
+
+    /** Groups the documents of instances by application. */
+    static ObjectNode list(Stream<ObjectNode> instances, String hash, long version) {
+        Map<String, ArrayNode> applications = new TreeMap<>();
+        instances.forEach(instance -> applications
+                .computeIfAbsent(instance.path("app").asText(), name -> JSON.arrayNode())
+                .add(instance));
+        ObjectNode json = JSON.objectNode();
+        ArrayNode named = json.putObject("applications")
+                .put("versions__delta", Long.toString(version))
+                .put("apps__hashcode", hash)
+                .putArray("application");
+        applications.forEach((name, some) -> named.addObject().put("name", name).set("instance", some));
+        return json;
+    }
+
+    /** The number of instances with each status, such as {@code DOWN_1_UP_2_}. A client that counts otherwise fetches everything. */
+    static String hash(Stream<Shown> instances) {
+        Map<String, Integer> counts = new TreeMap<>();
+        instances.forEach(shown -> counts.merge(shown.status().name(), 1, Integer::sum));
+        StringBuilder hash = new StringBuilder();
+        counts.forEach(
+                (status, count) -> hash.append(status).append('_').append(count).append('_'));
+        return hash.toString();
+    }
+}

@@ -1,0 +1,27 @@
+package dev.store.server.compat.eureka;
+
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Face;
+import dev.store.server.core.module.Ports;
+import dev.store.server.core.records.KnownServices;
+
+/** Eureka's REST interface. */
+public final class EurekaFace implements Face {
+    private final KnownServices services;
+
+    public EurekaFace(KnownServices services) {
+        this.services = services;
+    }
+
+    @Override
+    public void open(Core core, Ports ports) {
+        Applications applications = new Applications(services);
+        RecentChanges changes = new RecentChanges(applications, core.threads().background(), System::nanoTime);
+        services.follow(changes);
+        ports.http()
+                .add((routes, store) -> routes.addBelow(
+                        EurekaService.PATH,
+                        "eureka",
+                        new EurekaService(store, applications, changes, core.gate(), core.records())));
+    }
+}

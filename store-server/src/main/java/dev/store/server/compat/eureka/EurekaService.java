@@ -1,0 +1,236 @@
+package dev.store.server.compat.eureka;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.HttpRequest;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.store.api.v1.AccessKind;
+import dev.store.raft.Caller;
+import dev.store.raft.access.Demand;
+import dev.store.raft.access.NameSpan;
+import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.grpc.ReadFilter;
+import dev.store.server.core.http.Calls;
+import dev.store.server.core.http.LargeBodies;
+import dev.store.server.core.http.Utf8Targets;
+import dev.store.server.core.http.WholeAnswers;
+import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.Records;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Takes requests below {@code /eureka/}, and writes the answers as Eureka does: XML, or JSON for those who accept it. */
+final class EurekaService implements WholeAnswers {
+    static final String PATH = "/eureka/";
+
+    private static final String REPLICATION_HEADER = "x-netflix-discovery-replication";
+    private static final String OVERRIDE_PARAMETER = "overriddenstatus";
+
+    /** The {@code versions__delta} of a list that was selected by virtual address. */
+    private static final long NO_VERSION = -1;
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final Calls store;
+    private final Gate gate;
+    private final Applications applications;
+    private final Changing changing;
+    private final WholeList whole;
+    private final WholeList delta;
+
+    EurekaService(Calls store, Applications applications, RecentChanges changes, Gate gate, Records records) {
+        this.gate = gate;
+        this.store = store;
+        this.applications = applications;
+        this.changing = new Changing(applications, records, System::currentTimeMillis);
+        this.whole = new WholeList(changes::registryVersion, () -> applications.list(shown -> true, 1));
+        this.delta = new WholeList(changes::deltaVersion, changes::list);
+    }
+
+    @Override
+    public HttpResponse serve(ServiceRequestContext context, HttpRequest request) {
+        if (!Utf8Targets.isValid(context)) {
+            return HttpResponse.of(HttpStatus.BAD_REQUEST, MediaType.PLAIN_TEXT_UTF_8, Utf8Targets.ERROR);
+        }
+        boolean json = request.headers().get(HttpHeaderNames.ACCEPT, "").contains("json");
+        CompletableFuture<HttpResponse> answer;
+        try {
+            Route route = Route.of(request.method(), context.path().substring(PATH.length()));
+            answer = route.isRead()
+                    ? LargeBodies.gather(context, () -> read(context, route, json))
+                    : request.aggregate().thenCompose(body -> change(context, route, body.content(), json));
+        } catch (RuntimeException e) {
+            answer = CompletableFuture.failedFuture(e);
+        }
+        return HttpResponse.of(answer.exceptionally(failure -> {
+            EurekaException error = EurekaException.of(failure);
+            return HttpResponse.of(HttpStatus.valueOf(error.status()), MediaType.PLAIN_TEXT_UTF_8, error.text());
+        }));
+    }
+
+    private CompletableFuture<HttpResponse> read(ServiceRequestContext context, Route route, boolean json) {
+        return switch (route.operation()) {
+            case GET_ALL -> list(context, json, () -> whole.bytes(json));
+            case GET_DELTA -> list(context, json, () -> delta.bytes(json));
+            case GET_VIP, GET_SECURE_VIP -> {
+                boolean secure = route.operation() == Route.Operation.GET_SECURE_VIP;
+                Predicate<Shown> wanted = shown -> shown.hasVip(route.name(), secure);
+                yield list(context, json, () -> bytes(applications.list(wanted, NO_VERSION), json));
+            }
+            case GET_BY_ID ->
+                list(
+                        context,
+                        json,
+                        () -> bytes(root("instance", byId(route.name()).json()), json));
+            default -> application(context, route, json);
+        };
+    }
+
+    private Shown byId(String id) {
+        return applications
+                .all()
+                .filter(shown -> shown.id().equals(id))
+                .findFirst()
+                .orElseThrow(EurekaException::notFound);
+    }
+
+    /** What may be long is written beside the event loops. */
+    private CompletableFuture<HttpResponse> list(
+            ServiceRequestContext context, boolean json, Supplier<HttpData> bytes) {
+        return may(context, NameSpan.ALL)
+                .thenApplyAsync(done -> response(context, bytes.get(), json), context.blockingTaskExecutor());
+    }
+
+    private CompletableFuture<HttpResponse> application(ServiceRequestContext context, Route route, boolean json) {
+        return may(context, NameSpan.of(Registration.service(route.name()))).thenApply(caller -> {
+            List<KnownService> found = permitted(context, caller, route.name(), Demand::read);
+            if (route.operation() == Route.Operation.GET_INSTANCE) {
+                Shown shown = Applications.find(found, route.id());
+                if (shown == null) {
+                    throw EurekaException.notFound();
+                }
+                return response(context, bytes(root("instance", shown.json()), json), json);
+            }
+            Collection<Shown> instances = Applications.instances(found).values();
+            if (instances.isEmpty()) {
+                throw EurekaException.notFound();
+            }
+            ObjectNode application = Applications.application(Shown.application(route.name()), instances);
+            return response(context, bytes(root("application", application), json), json);
+        });
+    }
+
+    /** A permission for some services of a namespace. */
+    private interface Permission {
+        Demand of(AccessKind kind, String namespace, NameSpan names);
+    }
+
+    /** The services of an application, without those that differ in letter case and belong to another tenant. */
+    private List<KnownService> permitted(
+            ServiceRequestContext context, Caller caller, String application, Permission permission) {
+        ReadFilter filter = gate.filter(caller, context.method() + " " + context.path());
+        return applications.of(application).stream()
+                .filter(service -> filter.allows(permission.of(
+                        AccessKind.ACCESS_KIND_SERVICES, Applications.NAMESPACE, NameSpan.of(service.name()))))
+                .toList();
+    }
+
+    private CompletableFuture<Caller> may(ServiceRequestContext context, NameSpan names) {
+        return store.admit(context, Demand.read(AccessKind.ACCESS_KIND_SERVICES, Applications.NAMESPACE, names));
+    }
+
+    private CompletableFuture<HttpResponse> change(
+            ServiceRequestContext context, Route route, HttpData content, boolean json) {
+        // Checked first, so that the status does not tell other callers whether the instance exists.
+        Demand any = Demand.any(
+                AccessKind.ACCESS_KIND_SERVICES,
+                Applications.NAMESPACE,
+                NameSpan.of(Registration.service(route.name())));
+        return store.admit(context, any).thenCompose(caller -> {
+            Changing.Asked asked = new Changing.Asked(
+                    store.by(context),
+                    route.name(),
+                    route.id(),
+                    context.queryParams(),
+                    "true".equals(context.request().headers().get(REPLICATION_HEADER)),
+                    () -> permitted(context, caller, route.name(), Demand::any));
+            return switch (route.operation()) {
+                case REGISTER ->
+                    changing.register(asked, form(content)).thenApply(done -> empty(HttpStatus.NO_CONTENT));
+                case RENEW -> renew(context, asked, json);
+                case CANCEL -> ok(changing.cancel(asked));
+                case SET_OVERRIDE -> ok(changing.setOverride(asked));
+                case REMOVE_OVERRIDE -> ok(changing.removeOverride(asked));
+                case ADD_METADATA -> ok(changing.addMetadata(asked));
+                default -> throw new IllegalStateException(route.operation() + " is a read");
+            };
+        });
+    }
+
+    private CompletableFuture<HttpResponse> renew(ServiceRequestContext context, Changing.Asked asked, boolean json) {
+        String override = asked.params().get(OVERRIDE_PARAMETER, Status.UNKNOWN.name());
+        if (asked.replicated() && !override.equals(Status.UNKNOWN.name())) {
+            throw EurekaException.badRequest(
+                    OVERRIDE_PARAMETER + ": not supported in a replicated renewal; set it with PUT apps/APP/ID/status");
+        }
+        return changing.renew(asked).thenCompose(newer -> {
+            if (newer.isEmpty()) {
+                return CompletableFuture.completedFuture(empty(HttpStatus.OK));
+            }
+            // The response shows the instance, for which the permission to write is not enough.
+            return may(context, NameSpan.of(newer.get().instance().getService()))
+                    .thenApply(caller -> HttpResponse.of(
+                            HttpStatus.CONFLICT,
+                            type(json),
+                            bytes(root("instance", newer.get().json()), json)));
+        });
+    }
+
+    private static CompletableFuture<HttpResponse> ok(CompletableFuture<?> change) {
+        return change.thenApply(done -> empty(HttpStatus.OK));
+    }
+
+    private static HttpResponse empty(HttpStatus status) {
+        return HttpResponse.of(ResponseHeaders.of(status));
+    }
+
+    /** The tree of a registration in JSON or XML. */
+    static JsonNode form(HttpData content) {
+        return Forms.read(content.array());
+    }
+
+    private static ObjectNode root(String name, ObjectNode value) {
+        ObjectNode root = JsonNodeFactory.instance.objectNode();
+        root.set(name, value);
+        return root;
+    }
+
+    static HttpData bytes(ObjectNode tree, boolean json) {
+        try {
+            return json ? HttpData.wrap(JSON.writeValueAsBytes(tree)) : HttpData.ofUtf8(Xml.write(tree));
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("an answer cannot be written as JSON", e);
+        }
+    }
+
+    private static HttpResponse response(ServiceRequestContext context, HttpData bytes, boolean json) {
+        LargeBodies.need(context, bytes.length());
+        return LargeBodies.send(context, type(json), bytes);
+    }
+
+    private static MediaType type(boolean json) {
+        return json ? MediaType.JSON : MediaType.APPLICATION_XML_UTF_8;
+    }
+}

@@ -1,0 +1,91 @@
+package dev.store.server.compat.eureka;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Parses a registration in JSON or XML into one tree. Eureka's two decoders differ in small ways, and this class applies those
+ * differences, so that {@link Registration} need not know the format.
+ */
+final class Forms {
+    /** Keeps the digits of a number in metadata, such as the version {@code 1.10}. */
+    private static final ObjectMapper JSON = JsonMapper.builder()
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+            .build();
+
+    private Forms() {}
+
+    /** Parses a body. Its first character decides the format. */
+    static JsonNode read(byte[] body) {
+        for (byte each : body) {
+            if (each == '<') {
+                return xml(body);
+            }
+            if (each == '{') {
+                break;
+            }
+        }
+        return json(body);
+    }
+
+    private static JsonNode xml(byte[] body) {
+        JsonNode tree = Xml.read(body);
+        if (tree.path("instance") instanceof ObjectNode form) {
+            List.of("status", "overriddenStatus", "overriddenstatus").forEach(field -> toUpperCase(form, field));
+            if (form.path("port") instanceof ObjectNode port) {
+                port.put("@enabled", !port.path("@enabled").asText().equals("false"));
+            }
+            if (form.path("dataCenterInfo") instanceof ObjectNode dataCenter
+                    && dataCenter.path("name").asText().equalsIgnoreCase(Registration.AMAZON)) {
+                dataCenter.put("name", Registration.AMAZON);
+            }
+        }
+        return tree;
+    }
+
+    private static JsonNode json(byte[] body) {
+        JsonNode tree = parse(body);
+        if (tree.path("instance") instanceof ObjectNode form) {
+            toUpperCase(form, "appGroupName");
+            if (form.path("dataCenterInfo") instanceof ObjectNode dataCenter
+                    && dataCenter.path("@class").asText().equals(Registration.AMAZON_CLASS)) {
+                dataCenter.put("name", Registration.AMAZON);
+            }
+            // Early Spring Cloud clients put their id into the metadata.
+            String id = form.path("metadata").path("instanceId").asText();
+            String host = Text.of(form, "hostName");
+            if (!form.hasNonNull("instanceId") && !id.isBlank()) {
+                form.put("instanceId", id.startsWith(host) ? id : host + ":" + id);
+            }
+        }
+        return tree;
+    }
+
+    private static JsonNode parse(byte[] body) {
+        try {
+            JsonNode tree = JSON.readTree(body);
+            return tree == null ? MissingNode.getInstance() : tree;
+        } catch (JsonProcessingException e) {
+            throw EurekaException.badRequest("JSON: cannot be read at line "
+                    + (e.getLocation() == null ? 1 : e.getLocation().getLineNr()));
+        } catch (IOException | NumberFormatException e) {
+            throw EurekaException.badRequest("JSON: cannot be read");
+        }
+    }
+
+    private static void toUpperCase(ObjectNode form, String field) {
+        if (form.hasNonNull(field)) {
+            form.put(field, Text.of(form, field).toUpperCase(Locale.ROOT));
+        }
+    }
+}

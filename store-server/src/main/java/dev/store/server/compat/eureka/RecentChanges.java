@@ -1,0 +1,158 @@
+package dev.store.server.compat.eureka;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.store.server.core.records.KnownServices;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/**
+ * The changes of the last three minutes, which clients fetch as {@code apps/delta} and apply to their copy of the registry.
+ *
+ * <p>Tracking starts with the first request for the registry. This member cannot know what changed before that, and the hash does
+ * not reveal a changed address, so every instance then counts as changed. A missed deletion does show in the hash.
+ */
+final class RecentChanges implements KnownServices.Changes {
+    /** As long as Eureka keeps them. */
+    private static final long KEPT_NANOS = Duration.ofMinutes(3).toNanos();
+
+    private static final int MAX_DELETIONS = 10_000;
+
+    private final Applications applications;
+    private final Executor background;
+    private final LongSupplier nanos;
+    private final AtomicLong registryVersion = new AtomicLong();
+    private final AtomicBoolean tracking = new AtomicBoolean();
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final AtomicBoolean allOutdated = new AtomicBoolean(true);
+    private final Set<String> outdated = ConcurrentHashMap.newKeySet();
+
+    /** The instances of each application at the last comparison. Guarded by this, as are the following fields. */
+    private final Map<String, Map<String, Shown>> known = new HashMap<>();
+
+    /** The oldest change comes first. An instance is in at most one of the two maps. */
+    private final Map<Key, Change> updates = new LinkedHashMap<>();
+
+    private final Map<Key, Change> deletions = new LinkedHashMap<>();
+    private long deltaVersion;
+
+    private record Key(String application, String id) {}
+
+    private record Change(long atNanos, Shown instance) {}
+
+    /** @param background compares applications with their previous state */
+    RecentChanges(Applications applications, Executor background, LongSupplier nanos) {
+        this.applications = applications;
+        this.background = background;
+        this.nanos = nanos;
+    }
+
+    /** A number that rises with each change of any service. Starts the tracking. */
+    long registryVersion() {
+        if (!tracking.getAndSet(true)) {
+            schedule();
+        }
+        return registryVersion.get();
+    }
+
+    /** Catches up with the registry, and returns a number that rises whenever {@link #list} changes. Starts the tracking. */
+    synchronized long deltaVersion() {
+        tracking.set(true);
+        if (allOutdated.getAndSet(false)) {
+            outdated.addAll(known.keySet());
+            outdated.addAll(applications.names());
+        }
+        for (String application : List.copyOf(outdated)) {
+            outdated.remove(application);
+            compare(application);
+        }
+        expire(updates, Integer.MAX_VALUE);
+        expire(deletions, MAX_DELETIONS);
+        return deltaVersion;
+    }
+
+    /** The changes as of the last call of {@link #deltaVersion}, with the hash of the whole registry at that time. */
+    synchronized ObjectNode list() {
+        return Applications.list(
+                Stream.concat(
+                        updates.values().stream().map(change -> change.instance.json()),
+                        deletions.values().stream().map(change -> change.instance.json(Shown.DELETED))),
+                Applications.hash(known.values().stream().flatMap(instances -> instances.values().stream())),
+                deltaVersion);
+    }
+
+    @Override
+    public void changed(String namespace, Set<String> services) {
+        if (namespace.equals(Applications.NAMESPACE)) {
+            registryVersion.incrementAndGet();
+            if (tracking.get()) {
+                services.forEach(service -> outdated.add(Shown.application(service)));
+                schedule();
+            }
+        }
+    }
+
+    @Override
+    public void replaced() {
+        registryVersion.incrementAndGet();
+        allOutdated.set(true);
+        if (tracking.get()) {
+            schedule();
+        }
+    }
+
+    private void schedule() {
+        if (!scheduled.getAndSet(true)) {
+            background.execute(() -> {
+                scheduled.set(false);
+                deltaVersion();
+            });
+        }
+    }
+
+    private void compare(String application) {
+        Map<String, Shown> now = Applications.instances(applications.of(application));
+        Map<String, Shown> before = known.getOrDefault(application, Map.of());
+        now.forEach((id, instance) -> {
+            if (!instance.equals(before.get(id))) {
+                record(updates, new Key(application, id), instance);
+            }
+        });
+        before.forEach((id, instance) -> {
+            if (!now.containsKey(id)) {
+                record(deletions, new Key(application, id), instance);
+            }
+        });
+        if (now.isEmpty()) {
+            known.remove(application);
+        } else {
+            known.put(application, now);
+        }
+    }
+
+    private void record(Map<Key, Change> changes, Key key, Shown instance) {
+        updates.remove(key);
+        deletions.remove(key);
+        changes.put(key, new Change(nanos.getAsLong(), instance));
+        deltaVersion++;
+    }
+
+    private void expire(Map<Key, Change> changes, int maxSize) {
+        long now = nanos.getAsLong();
+        Iterator<Change> oldest = changes.values().iterator();
+        while (oldest.hasNext() && (now - oldest.next().atNanos > KEPT_NANOS || changes.size() > maxSize)) {
+            oldest.remove();
+            deltaVersion++;
+        }
+    }
+}

@@ -1,0 +1,181 @@
+package dev.store.server.compat.eureka;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.store.api.Limits;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.Port;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Translates a Eureka registration into an instance, as if it were the first. {@link Changing} merges it with an earlier one. */
+final class Registration {
+    static final String PLAIN = "http";
+    static final String SECURE = "https";
+    static final String AMAZON = "Amazon";
+    static final String AMAZON_CLASS = "com.netflix.appinfo.AmazonInfo";
+
+    /** Eureka's Java client cannot read a registry that has any other name. */
+    static final Set<String> DATACENTERS = Set.of("MyOwn", AMAZON, "Netflix");
+
+    static final long RENEWAL_SECONDS = 30;
+
+    private static final String AMAZON_ID = "instance-id";
+    private static final long LEASE_SECONDS = 90;
+    private static final int DEFAULT_PORT = 7001;
+    private static final int DEFAULT_SECURE_PORT = 7002;
+    private static final int MAX_PORT = 65_535;
+
+    private Registration() {}
+
+    /** The service of an application: its name in lower case, as Spring applications are usually named. */
+    static String service(String application) {
+        return application.toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * Reads a registration. The messages for missing fields are Eureka's.
+     *
+     * @param body as {@link Forms} returns it
+     * @param application the name in the path
+     */
+    static Instance of(JsonNode body, String application) {
+        JsonNode form = body.path("instance");
+        if (!form.isObject()) {
+            throw EurekaException.badRequest("Missing instance");
+        }
+        String id = id(form);
+        String host = required(form, "hostName", "Missing hostname");
+        String address = required(form, "ipAddr", "Missing ip address");
+        String name = Shown.application(required(form, "app", "Missing appName"));
+        if (!name.equals(Shown.application(application))) {
+            throw EurekaException.badRequest("Mismatched appName, expecting "
+                    + Text.shown(Shown.application(application)) + " but was " + Text.shown(name));
+        }
+        Instance.Builder instance = Instance.newBuilder()
+                .setService(service(name))
+                .setNode(host)
+                .setId(id)
+                .setAddress(address);
+        if (Text.of(form, "instanceId").isEmpty()) {
+            Fields.set(instance, Fields.INSTANCE_ID, form.hasNonNull("instanceId") ? "empty" : Fields.ABSENT);
+        }
+        Fields.set(instance, Fields.HOST_NAME, host);
+        addPort(instance, form, "port", false);
+        addPort(instance, form, "securePort", true);
+        Fields.putMetadata(instance, metadata(form));
+        addDataCenter(instance, form.path("dataCenterInfo"));
+        addLease(instance, form.path("leaseInfo"));
+        addOtherFields(instance, form);
+        return status(form).writeTo(instance).build();
+    }
+
+    /** The {@code instanceId}, else the id that Amazon gave to the machine, else the host name. */
+    private static String id(JsonNode form) {
+        String id = Text.of(form, "instanceId");
+        JsonNode dataCenter = form.path("dataCenterInfo");
+        if (id.isEmpty() && Text.of(dataCenter, "name").equals(AMAZON)) {
+            id = Text.of(dataCenter.path("metadata"), AMAZON_ID);
+        }
+        return id.isEmpty() ? required(form, "hostName", "Missing instanceId") : id;
+    }
+
+    private static StatusState status(JsonNode form) {
+        Status reported = form.hasNonNull("status") ? Status.of(Text.of(form, "status")) : Status.UP;
+        Status override = Status.UNKNOWN;
+        for (Map.Entry<String, JsonNode> field : form.properties()) {
+            // Clients send either spelling, or both. The later one counts.
+            boolean named =
+                    field.getKey().equals("overriddenStatus") || field.getKey().equals("overriddenstatus");
+            if (named && !field.getValue().isNull()) {
+                override = Status.of(Text.of(form, field.getKey()));
+            }
+        }
+        return StatusState.first(reported, override == Status.UNKNOWN ? null : override);
+    }
+
+    /** Eureka's clients see its default numbers too. Other interfaces see only enabled ports that the client named. */
+    private static void addPort(Instance.Builder instance, JsonNode form, String field, boolean secure) {
+        JsonNode port = form.path(field);
+        JsonNode flag = port.path("@enabled");
+        boolean enabled = flag.isMissingNode() ? !secure : flag.asBoolean();
+        long number = port.isObject() && !port.has("$") ? 0 : Text.number(form, field, 0);
+        boolean named = port.isObject() ? port.has("$") : form.hasNonNull(field);
+        Fields.set(instance, field, named ? number : secure ? DEFAULT_SECURE_PORT : DEFAULT_PORT);
+        Fields.set(instance, field + Fields.ENABLED, Boolean.toString(enabled));
+        if (enabled && number > MAX_PORT) {
+            throw EurekaException.badRequest(field + ": " + number + " (expected: at most " + MAX_PORT + ")");
+        }
+        if (enabled && number > 0) {
+            String name = secure ? SECURE : PLAIN;
+            instance.addPorts(
+                    Port.newBuilder().setName(name).setNumber((int) number).setProtocol(name));
+        }
+    }
+
+    private static void addDataCenter(Instance.Builder instance, JsonNode dataCenter) {
+        if (!dataCenter.isObject()) {
+            throw EurekaException.badRequest("Missing dataCenterInfo");
+        }
+        String name = required(dataCenter, "name", "Missing dataCenterInfo Name");
+        if (!DATACENTERS.contains(name)) {
+            throw EurekaException.badRequest(
+                    "dataCenterInfo.name: \"" + Text.shown(name) + "\" (expected: MyOwn, Amazon or Netflix)");
+        }
+        Fields.set(instance, Fields.DATACENTER, name);
+        if (name.equals(AMAZON)) {
+            Map<String, String> metadata = metadata(dataCenter);
+            metadata.putIfAbsent(AMAZON_ID, instance.getId());
+            Fields.setAmazonMetadata(instance, metadata);
+        }
+    }
+
+    private static void addLease(Instance.Builder instance, JsonNode lease) {
+        long seconds = Text.number(lease, "durationInSecs", 0);
+        if (seconds > Limits.LEASE_TTL_MAX.toSeconds()) {
+            throw EurekaException.badRequest("leaseInfo.durationInSecs: " + seconds + " (expected: at most "
+                    + Limits.LEASE_TTL_MAX.toSeconds() + ")");
+        }
+        instance.setTtlMs(
+                Duration.ofSeconds(seconds > 0 ? seconds : LEASE_SECONDS).toMillis());
+        long renewal = Text.number(lease, Fields.RENEWAL, 0);
+        Fields.set(instance, Fields.RENEWAL, renewal > 0 ? Long.toString(renewal) : null);
+    }
+
+    private static void addOtherFields(Instance.Builder instance, JsonNode form) {
+        for (String field : Fields.VERBATIM) {
+            Fields.set(instance, field, form.hasNonNull(field) ? Text.of(form, field) : null);
+        }
+        String sid = Text.of(form, Fields.SID);
+        if (form.hasNonNull(Fields.SID) && !sid.equals("na") && !sid.equals("unknown")) {
+            Fields.set(instance, Fields.SID, sid);
+        }
+        if (form.hasNonNull(Fields.COUNTRY)) {
+            Fields.set(instance, Fields.COUNTRY, Text.number(form, Fields.COUNTRY, 0));
+        }
+        if (form.hasNonNull(Fields.DIRTY)) {
+            Fields.set(instance, Fields.DIRTY, Text.timestamp(form, Fields.DIRTY));
+        }
+    }
+
+    /** The field {@code metadata}, without the type marker that Eureka's Java client adds. */
+    private static Map<String, String> metadata(JsonNode parent) {
+        JsonNode map = parent.path("metadata");
+        Map<String, String> entries = new TreeMap<>();
+        for (Map.Entry<String, JsonNode> entry : map.properties()) {
+            entries.put(entry.getKey(), entry.getValue().isNull() ? "null" : Text.of(map, entry.getKey()));
+        }
+        entries.remove("@class");
+        return entries;
+    }
+
+    private static String required(JsonNode form, String field, String missing) {
+        String text = Text.of(form, field);
+        if (text.isEmpty()) {
+            throw EurekaException.badRequest(missing);
+        }
+        return text;
+    }
+}

@@ -1,0 +1,37 @@
+package dev.store.server.compat.eureka;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.linecorp.armeria.common.HttpData;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A cache of an encoded list of applications, which all clients share until the list changes. */
+final class WholeList {
+    private final LongSupplier version;
+    private final Supplier<ObjectNode> list;
+    private @Nullable Written json;
+    private @Nullable Written xml;
+
+    private record Written(long version, HttpData bytes) {}
+
+    WholeList(LongSupplier version, Supplier<ObjectNode> list) {
+        this.version = version;
+        this.list = list;
+    }
+
+    synchronized HttpData bytes(boolean asJson) {
+        // Read first: what changes while it is written is in the next one.
+        long now = version.getAsLong();
+        Written known = asJson ? json : xml;
+        if (known == null || known.version != now) {
+            known = new Written(now, EurekaService.bytes(list.get(), asJson));
+            if (asJson) {
+                json = known;
+            } else {
+                xml = known;
+            }
+        }
+        return known.bytes;
+    }
+}

@@ -1,0 +1,170 @@
+package dev.store.server.compat.eureka;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.io.ByteArrayInputStream;
+import java.util.Map;
+import javax.xml.XMLConstants;
+import javax.xml.stream.XMLInputFactory;
+import javax.xml.stream.XMLStreamConstants;
+import javax.xml.stream.XMLStreamException;
+import javax.xml.stream.XMLStreamReader;
+
+/** XML as the tree that Eureka's JSON has: attributes are fields that begin with {@code @}, and text beside them is {@code $}. */
+final class Xml {
+    private static final int MAX_DEPTH = 16;
+    private static final String METADATA = "metadata";
+
+    private Xml() {}
+
+    /** The tree of a document, with the name of its first element as its only field. No document has others read. */
+    static JsonNode read(byte[] document) {
+        XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
+        // A colon in the name of a metadata entry is no namespace prefix.
+        factory.setProperty(XMLInputFactory.IS_NAMESPACE_AWARE, false);
+        factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
+        factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
+        factory.setProperty(XMLConstants.ACCESS_EXTERNAL_DTD, "");
+        try {
+            XMLStreamReader reader = factory.createXMLStreamReader(new ByteArrayInputStream(document));
+            while (reader.next() != XMLStreamConstants.START_ELEMENT) {
+                if (reader.getEventType() == XMLStreamConstants.DTD) {
+                    throw EurekaException.badRequest("XML: a document type (expected: none)");
+                }
+            }
+            ObjectNode root = JsonNodeFactory.instance.objectNode();
+            root.set(reader.getLocalName(), element(reader, 1));
+            return root;
+        } catch (XMLStreamException e) {
+            throw EurekaException.badRequest("XML: cannot be read at line "
+                    + (e.getLocation() == null ? 1 : e.getLocation().getLineNumber()));
+        }
+    }
+
+    private static JsonNode element(XMLStreamReader reader, int depth) throws XMLStreamException {
+        if (depth > MAX_DEPTH) {
+            throw EurekaException.badRequest("XML: more than " + MAX_DEPTH + " levels");
+        }
+        ObjectNode fields = JsonNodeFactory.instance.objectNode();
+        for (int i = 0; i < reader.getAttributeCount(); i++) {
+            fields.put("@" + reader.getAttributeLocalName(i), reader.getAttributeValue(i));
+        }
+        StringBuilder text = new StringBuilder();
+        while (true) {
+            switch (reader.next()) {
+                case XMLStreamConstants.START_ELEMENT -> {
+                    String name = reader.getLocalName();
+                    fields.set(name, name.equals(METADATA) ? metadata(reader) : element(reader, depth + 1));
+                }
+                case XMLStreamConstants.CHARACTERS, XMLStreamConstants.CDATA -> text.append(reader.getText());
+                case XMLStreamConstants.END_ELEMENT -> {
+                    String said = text.toString().strip();
+                    if (fields.isEmpty()) {
+                        return TextNode.valueOf(said);
+                    }
+                    if (!said.isEmpty()) {
+                        fields.put("$", said);
+                    }
+                    return fields;
+                }
+                case XMLStreamConstants.ENTITY_REFERENCE ->
+                    throw EurekaException.badRequest("XML: an entity (expected: text)");
+                default -> {
+                    // Comments and instructions say nothing.
+                }
+            }
+        }
+    }
+
+    /** Reads a map of strings. Its names are escaped, and white space in its values counts. */
+    private static JsonNode metadata(XMLStreamReader reader) throws XMLStreamException {
+        ObjectNode entries = JsonNodeFactory.instance.objectNode();
+        while (reader.next() != XMLStreamConstants.END_ELEMENT) {
+            if (reader.isStartElement()) {
+                entries.put(XmlNames.decode(reader.getLocalName()), reader.getElementText());
+            }
+        }
+        return entries;
+    }
+
+    /** Writes a tree whose only field is the name of the first element. */
+    static String write(JsonNode root) {
+        StringBuilder xml = new StringBuilder(1_024);
+        root.properties().forEach(entry -> write(xml, entry.getKey(), entry.getValue()));
+        return xml.toString();
+    }
+
+    private static void write(StringBuilder xml, String name, JsonNode value) {
+        if (value.isArray()) {
+            value.forEach(each -> write(xml, name, each));
+            return;
+        }
+        if (name.equals(METADATA)) {
+            writeMetadata(xml, value);
+            return;
+        }
+        xml.append('<').append(name);
+        for (Map.Entry<String, JsonNode> field : value.properties()) {
+            if (field.getKey().startsWith("@")) {
+                xml.append(' ')
+                        .append(field.getKey(), 1, field.getKey().length())
+                        .append("=\"");
+                escape(xml, field.getValue().asText());
+                xml.append('"');
+            }
+        }
+        xml.append('>');
+        if (value.isObject()) {
+            for (Map.Entry<String, JsonNode> field : value.properties()) {
+                if (field.getKey().equals("$")) {
+                    escape(xml, field.getValue().asText());
+                } else if (!field.getKey().startsWith("@")) {
+                    write(xml, elementName(field.getKey()), field.getValue());
+                }
+            }
+        } else {
+            escape(xml, value.asText());
+        }
+        xml.append("</").append(name).append('>');
+    }
+
+    private static String elementName(String field) {
+        return field.equals("overriddenStatus") ? "overriddenstatus" : field;
+    }
+
+    private static void writeMetadata(StringBuilder xml, JsonNode entries) {
+        xml.append(entries.has("@class") ? "<metadata class=\"java.util.Collections$EmptyMap\">" : "<metadata>");
+        for (Map.Entry<String, JsonNode> entry : entries.properties()) {
+            // No element can have an empty name.
+            if (!entry.getKey().isEmpty() && !entry.getKey().equals("@class")) {
+                String name = XmlNames.encode(entry.getKey());
+                xml.append('<').append(name).append('>');
+                escape(xml, entry.getValue().asText());
+                xml.append("</").append(name).append('>');
+            }
+        }
+        xml.append("</metadata>");
+    }
+
+    private static void escape(StringBuilder xml, String text) {
+        text.codePoints().forEach(point -> {
+            switch (point) {
+                case '<' -> xml.append("&lt;");
+                case '>' -> xml.append("&gt;");
+                case '&' -> xml.append("&amp;");
+                case '"' -> xml.append("&quot;");
+                case '\r' -> xml.append("&#xd;");
+                default -> {
+                    boolean allowed = point == '\t'
+                            || point == '\n'
+                            || (point >= ' ' && point < 0xD800)
+                            || (point >= 0xE000 && point < 0xFFFE)
+                            || point > 0xFFFF;
+                    xml.appendCodePoint(allowed ? point : '?');
+                }
+            }
+        });
+    }
+}

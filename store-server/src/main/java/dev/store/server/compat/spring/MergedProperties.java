@@ -1,0 +1,64 @@
+package dev.store.server.compat.spring;
+
+import dev.store.api.Limits;
+import dev.store.server.core.spring.Property;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Merges the documents of an application, for the responses that are a single file. */
+final class MergedProperties {
+    private static final String ENCRYPTED = "{cipher}";
+
+    private MergedProperties() {}
+
+    /**
+     * Returns the values by name, with the list items at the end. A list replaces the whole list of a lower precedence.
+     *
+     * @param documents by falling precedence
+     */
+    static Map<String, Object> of(List<Document> documents) {
+        Map<String, Object> merged = new LinkedHashMap<>();
+        Map<String, Map<String, Object>> lists = new LinkedHashMap<>();
+        for (int i = documents.size() - 1; i >= 0; i--) {
+            Map<String, Map<String, Object>> ownLists = new LinkedHashMap<>();
+            documents.get(i).properties().forEach((name, property) -> {
+                int bracket = name.indexOf('[');
+                Map<String, Object> target = bracket < 0
+                        ? merged
+                        : ownLists.computeIfAbsent(name.substring(0, bracket), list -> new LinkedHashMap<>());
+                target.put(name, property.value());
+            });
+            lists.putAll(ownLists);
+        }
+        lists.values().forEach(merged::putAll);
+        merged.forEach(MergedProperties::refuseEncrypted);
+        return merged;
+    }
+
+    /** Returns a resolver for placeholders that refer to these documents. */
+    static Placeholders placeholders(List<Document> documents) {
+        Map<String, Property> all = new HashMap<>();
+        documents.forEach(document -> document.properties().forEach(all::putIfAbsent));
+        return new Placeholders(name -> text(name, all.get(name)), 4L * Limits.CONFIG_TREE_BYTES);
+    }
+
+    private static @Nullable String text(String name, @Nullable Property property) {
+        if (property == null) {
+            return null;
+        }
+        refuseEncrypted(name, property.value());
+        return property.text();
+    }
+
+    /** Keeps ciphertext from a client that would use it as the value. */
+    static void refuseEncrypted(String name, Object value) {
+        if (value instanceof String text && text.startsWith(ENCRYPTED)) {
+            throw SpringErrors.invalidConfiguration("the property " + name + " has a " + ENCRYPTED + " value, which"
+                    + " Store does not decrypt; use the Spring Cloud Config client with encrypt.key, or publish the"
+                    + " plain value in an entry with restricted permissions");
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package dev.store.server.compat.xds;
+
+import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.compat.xds.v3.AggregatedDiscoveryServiceGrpc;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import java.util.concurrent.Executor;
+
+/** The one service of Envoy's API that clients need: all kinds of resources over one stream. */
+final class AdsService implements BindableService {
+    /** The interface that callers are known by. */
+    static final String XDS = "xds";
+
+    private final XdsParts parts;
+    private final Executor executor;
+
+    AdsService(XdsParts parts, Executor executor) {
+        this.parts = parts;
+        this.executor = executor;
+    }
+
+    /** Whoever has any right may ask; of services that he may not read he sees nothing. */
+    @Override
+    public ServerServiceDefinition bindService() {
+        return new ServiceMethods(AggregatedDiscoveryServiceGrpc.getServiceDescriptor(), XDS)
+                .open(
+                        AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod(),
+                        Rule.known(),
+                        (caller, call) -> started(new WholeStream(caller, call, parts, executor)))
+                .open(
+                        AggregatedDiscoveryServiceGrpc.getDeltaAggregatedResourcesMethod(),
+                        Rule.known(),
+                        (caller, call) -> started(new DeltaStream(caller, call, parts, executor)))
+                .bound();
+    }
+
+    private static <S extends ProxyStream<?, ?>> S started(S stream) {
+        stream.start();
+        return stream;
+    }
+}

@@ -1,0 +1,212 @@
+package dev.store.server.compat.xds;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.util.Durations;
+import dev.store.api.Limits;
+import dev.store.api.v1.ConfigInstance;
+import dev.store.api.v1.XdsBootstrapRequest;
+import dev.store.api.v1.XdsClientType;
+import dev.store.raft.ReplicaInfo.MemberAddress;
+import dev.store.server.core.canary.Instance;
+import dev.store.server.core.records.HostAddress;
+import dev.store.server.settings.Endpoint;
+import io.netty.util.NetUtil;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The file that a client begins with: where the members are, how they are approached, and what the client is. */
+final class Bootstrap {
+    /** Where a proxy listens unless it is told otherwise. */
+    private static final String LISTEN = "127.0.0.1:15001";
+
+    private static final int SERVICES = 1_000;
+    private static final long REFRESH_MS = 60_000;
+    private static final long SECOND_MS = 1_000;
+    private static final long HOUR_MS = 3_600_000;
+
+    /** Stands for the authorities that the client's machine trusts; Envoy must be told where they are. */
+    static final String SYSTEM = "system";
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final XdsBootstrapRequest request;
+    private final String namespace;
+    private final List<Endpoint> members = new ArrayList<>();
+
+    /** @param known the members, as they know themselves */
+    Bootstrap(XdsBootstrapRequest request, String namespace, List<MemberAddress> known) {
+        this.request = request;
+        this.namespace = namespace;
+        if (request.getNode().isEmpty() || request.getNode().length() > Limits.DISCOVERY_NAME_CHARACTERS) {
+            throw XdsService.invalid(
+                    "node",
+                    "\"\"",
+                    "what the client calls itself, 1 to " + Limits.DISCOVERY_NAME_CHARACTERS + " characters");
+        }
+        if (request.getServicesCount() > SERVICES) {
+            throw XdsService.invalid("services", request.getServicesCount() + "", "at most " + SERVICES);
+        }
+        own();
+        var unused = Instance.calling(
+                ConfigInstance.newBuilder()
+                        .setId(request.getNode())
+                        .putAllLabels(request.getLabelsMap())
+                        .build(),
+                "");
+        if (request.getEndpointsCount() == 0) {
+            known.forEach(member -> members.add(endpoint("endpoints", member.clientEndpoint())));
+            // gRPC stays with the first one that answers, which must not be the same for all applications.
+            Collections.rotate(members, request.getNode().hashCode());
+        }
+        request.getEndpointsList().forEach(text -> members.add(endpoint("endpoints", text)));
+    }
+
+    /** What is said of the client's own part among applications. */
+    private void own() {
+        boolean files =
+                !request.getAppCertFile().isEmpty() || !request.getAppCaFile().isEmpty();
+        if (request.getType() == XdsClientType.XDS_CLIENT_TYPE_ENVOY
+                && (files || !request.getServes().isEmpty())) {
+            throw XdsService.invalid(
+                    files ? "app_cert_file" : "serves",
+                    "for Envoy",
+                    "for gRPC only; members hand proxies their certificates, see tls.proxy-certificates");
+        }
+        if (request.getAppCertFile().isEmpty() != request.getAppCaFile().isEmpty()) {
+            throw XdsService.invalid(
+                    request.getAppCertFile().isEmpty() ? "app_cert_file" : "app_ca_file",
+                    "\"\"",
+                    "a certificate, and the authorities that vouch for those of others");
+        }
+        long refresh = request.getRefreshMs();
+        if (refresh != 0 && (refresh < SECOND_MS || refresh > HOUR_MS)) {
+            throw XdsService.invalid("refresh_ms", refresh + "", "1 s to 1 h");
+        }
+        if (!request.getServes().isEmpty()) {
+            String listening = ResourceName.SERVER + namespace + "/" + request.getServes() + "/0.0.0.0:1";
+            if (ResourceName.parse(listening, namespace) == null) {
+                throw XdsService.invalid("serves", "\"" + request.getServes() + "\"", "the name of a service");
+            }
+        }
+    }
+
+    /** Where a proxy listens; empty for the usual place. */
+    static Endpoint listen(String text) {
+        Endpoint listen = endpoint("listen", text.isEmpty() ? LISTEN : text);
+        String address = HostAddress.canonicalIp(listen.host());
+        if (address == null) {
+            throw XdsService.invalid("listen", "\"" + text + "\"", "an IP address with a port, such as " + LISTEN);
+        }
+        return new Endpoint(address, listen.port());
+    }
+
+    private static Endpoint endpoint(String field, String text) {
+        try {
+            return Endpoint.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw XdsService.invalid(field, "\"" + text + "\"", String.valueOf(e.getMessage()));
+        }
+    }
+
+    String text() {
+        ObjectNode file =
+                switch (request.getType()) {
+                    case XDS_CLIENT_TYPE_GRPC -> grpc();
+                    case XDS_CLIENT_TYPE_ENVOY ->
+                        new EnvoyBootstrap(request, members).file(node().put("cluster", namespace));
+                    case XDS_CLIENT_TYPE_UNSPECIFIED, UNRECOGNIZED ->
+                        throw XdsService.invalid("type", request.getTypeValue() + "", "grpc or envoy");
+                };
+        try {
+            return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(file) + "\n";
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("a tree that was made here", e);
+        }
+    }
+
+    private ObjectNode node() {
+        ObjectNode node = JSON.createObjectNode().put("id", request.getNode());
+        // Empty, too: the client for Node.js takes no file without it.
+        node.putObject("locality").put("region", request.getRegion()).put("zone", request.getZone());
+        ObjectNode said = node.putObject("metadata").put("namespace", namespace);
+        if (request.getLabelsCount() > 0) {
+            ObjectNode labels = said.putObject(Viewer.LABELS);
+            request.getLabelsMap().forEach(labels::put);
+        }
+        return node;
+    }
+
+    private ObjectNode grpc() {
+        ObjectNode file = JSON.createObjectNode();
+        ArrayNode servers = file.putArray("xds_servers");
+        for (String uri : serverUris()) {
+            ObjectNode server = servers.addObject().put("server_uri", uri);
+            credentials(server.putArray("channel_creds").addObject());
+            server.putArray("server_features").add("xds_v3");
+        }
+        ObjectNode node = node();
+        file.set("node", node);
+        if (!request.getAppCertFile().isEmpty()) {
+            node.withObject("/metadata").put(Viewer.CERTIFIED, true);
+            certificates(file.putObject("certificate_providers").putObject(TlsForm.FILES));
+        }
+        if (!request.getServes().isEmpty()) {
+            file.put(
+                    "server_listener_resource_name_template",
+                    ResourceName.SERVER + namespace + "/" + request.getServes() + "/%s");
+        }
+        return file;
+    }
+
+    /**
+     * gRPC moves to the next server of the file only while it lacks a resource (gRFC A71), so a running client would wait for its dead
+     * member. Among the addresses of one server it does reconnect, which is why all members come first as one {@code ipv4:} target.
+     * Go and Java do not know that scheme, and fall back to the separate entries. Under TLS the target would be taken for the name
+     * in the certificate.
+     */
+    private List<String> serverUris() {
+        List<String> uris = members.stream().map(Endpoint::toString).collect(Collectors.toCollection(ArrayList::new));
+        if (uris.size() > 1
+                && !request.getSeparateMembers()
+                && request.getCaFile().isEmpty()
+                && members.stream().allMatch(member -> NetUtil.isValidIpV4Address(member.host()))) {
+            uris.add(0, "ipv4:" + String.join(",", uris));
+        }
+        return uris;
+    }
+
+    private void certificates(ObjectNode provider) {
+        long refresh = request.getRefreshMs() == 0 ? REFRESH_MS : request.getRefreshMs();
+        provider.put("plugin_name", "file_watcher")
+                .putObject("config")
+                .put("certificate_file", request.getAppCertFile())
+                .put("private_key_file", orElse(request.getAppKeyFile(), request.getAppCertFile()))
+                .put("ca_certificate_file", request.getAppCaFile())
+                .put("refresh_interval", Durations.toString(Durations.fromMillis(refresh)));
+    }
+
+    /** A key may stand in the file of its certificate. */
+    static String orElse(String key, String certificate) {
+        return key.isEmpty() ? certificate : key;
+    }
+
+    private void credentials(ObjectNode credentials) {
+        if (request.getCaFile().isEmpty()) {
+            credentials.put("type", "insecure");
+            return;
+        }
+        ObjectNode files = credentials.put("type", "tls").putObject("config");
+        if (!request.getCaFile().equals(SYSTEM)) {
+            files.put("ca_certificate_file", request.getCaFile());
+        }
+        if (!request.getCertFile().isEmpty()) {
+            files.put("certificate_file", request.getCertFile())
+                    .put("private_key_file", orElse(request.getKeyFile(), request.getCertFile()));
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package dev.store.server.compat.xds;
+
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceState;
+import dev.store.api.v1.Port;
+import dev.store.server.core.records.KnownService;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The port of an instance that a client calls. */
+final class CalledPort {
+    /** Stands for the gRPC port of each instance. No port can have this name. */
+    static final String GRPC = "+grpc";
+
+    private static final Set<String> HTTP2 = Set.of("grpc", "grpcs", "http2", "h2", "h2c");
+    private static final Set<String> HTTP1 = Set.of("http", "https");
+
+    private CalledPort() {}
+
+    /**
+     * The port of that name; without one the first that fits best, for gRPC one that speaks it.
+     *
+     * @param name empty for any
+     * @param encrypted whether one is looked for that is called with TLS; it may be that there is none
+     * @return null if there is no such port
+     */
+    static @Nullable Port of(Instance instance, String name, Viewer viewer, boolean encrypted) {
+        if (!name.equals(GRPC)) {
+            return find(instance, name, !viewer.isProxy(), encrypted);
+        }
+        Port port = find(instance, "", true, encrypted);
+        return port == null || HTTP1.contains(port.getProtocol()) ? null : port;
+    }
+
+    /** Whether a proxy must send the gRPC calls of a service to another port than its other requests. */
+    static boolean hasSeparateGrpcPort(@Nullable KnownService service) {
+        return service != null
+                && service.instances().stream()
+                        .map(InstanceState::getInstance)
+                        .filter(instance -> instance.getPortsCount() > 1)
+                        .anyMatch(instance -> differs(instance, false) || differs(instance, true));
+    }
+
+    private static boolean differs(Instance instance, boolean encrypted) {
+        Port grpc = find(instance, "", true, encrypted);
+        return grpc != null && kind(grpc).startsWith("grpc") && !grpc.equals(find(instance, "", false, encrypted));
+    }
+
+    private static @Nullable Port find(Instance instance, String name, boolean grpc, boolean encrypted) {
+        Predicate<Port> secured = port -> isEncrypted(port) == encrypted;
+        Predicate<Port> spoken = port -> !grpc || kind(port).startsWith("grpc");
+        // A port of which nothing is said may be the right one; one that takes only TLS never is for a plain call.
+        List<Predicate<Port>> wishes = List.of(secured.and(spoken), encrypted ? spoken : secured, port -> true);
+        for (Predicate<Port> wish : wishes) {
+            for (Port port : instance.getPortsList()) {
+                if ((name.isEmpty() || port.getName().equals(name)) && wish.test(port)) {
+                    return port;
+                }
+            }
+        }
+        return null;
+    }
+
+    static boolean isHttp2(Port port) {
+        return HTTP2.contains(kind(port));
+    }
+
+    /** Whether whoever registered a port says that it takes nothing but TLS. */
+    static boolean isEncrypted(Port port) {
+        return kind(port).equals("grpcs") || kind(port).equals("https");
+    }
+
+    /** The protocol of a port; some can register one with a name only. */
+    static String kind(Port port) {
+        return port.getProtocol().isEmpty() ? port.getName() : port.getProtocol();
+    }
+}

@@ -1,0 +1,109 @@
+package dev.store.server.compat.xds;
+
+import dev.store.api.v1.ListXdsClientsRequest;
+import dev.store.api.v1.XdsClient;
+import dev.store.api.v1.XdsClientKind;
+import dev.store.api.v1.XdsDumpRequest;
+import dev.store.api.v1.XdsResource;
+import dev.store.server.core.grpc.Replies;
+import dev.store.server.core.peer.v1.LocalClientsResponse;
+import dev.store.server.core.peer.v1.LocalDumpResponse;
+import dev.store.server.core.peer.v1.LocalResource;
+import dev.store.server.core.peer.v1.XdsPeerGrpc;
+import io.grpc.stub.StreamObserver;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** The clients of this member, for whichever member is asked about them. */
+final class ClientList extends XdsPeerGrpc.XdsPeerImplBase {
+    static final int CLIENTS = 1_000;
+
+    /** A page ends once it is as long. */
+    private static final int PAGE_BYTES = 1 << 20;
+
+    private final Proxies proxies;
+
+    ClientList(Proxies proxies) {
+        this.proxies = proxies;
+    }
+
+    @Override
+    public void localClients(ListXdsClientsRequest request, StreamObserver<LocalClientsResponse> call) {
+        Replies.answer(call, () -> CompletableFuture.completedFuture(clients(request)));
+    }
+
+    @Override
+    public void localDump(XdsDumpRequest request, StreamObserver<LocalDumpResponse> call) {
+        Replies.answer(call, () -> CompletableFuture.completedFuture(dump(request)));
+    }
+
+    LocalClientsResponse clients(ListXdsClientsRequest request) {
+        int limit = request.getLimit() == 0 ? CLIENTS : request.getLimit();
+        List<XdsClient> clients = proxies.all().stream()
+                .filter(stream ->
+                        request.getNode().isEmpty() || stream.about().getNode().equals(request.getNode()))
+                .sorted(Comparator.comparing(stream -> stream.about().getNode()))
+                .map(ProxyStream::describe)
+                .filter(client -> !request.getRefused() || hasRefused(client))
+                .limit(limit + 1L)
+                .toList();
+        boolean more = clients.size() > limit;
+        return LocalClientsResponse.newBuilder()
+                .addAllClients(more ? clients.subList(0, limit) : clients)
+                .setMore(more)
+                .build();
+    }
+
+    private static boolean hasRefused(XdsClient client) {
+        for (XdsClientKind kind : client.getKindsList()) {
+            if (!kind.getRefusal().isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    LocalDumpResponse dump(XdsDumpRequest request) {
+        LocalDumpResponse.Builder page = LocalDumpResponse.newBuilder();
+        proxies.all().stream()
+                .filter(stream -> stream.about().getNode().equals(request.getNode()))
+                .min(Comparator.comparing(stream -> stream.about().getConnectedAtMs()))
+                .ifPresent(stream -> fill(page, stream, request));
+        return page.build();
+    }
+
+    private static void fill(LocalDumpResponse.Builder page, ProxyStream<?, ?> stream, XdsDumpRequest request) {
+        int[] bytes = {0};
+        stream.forEachSent((kind, name, shape) -> {
+            boolean wanted = request.getKind().isEmpty() || request.getKind().equals(kind.label());
+            if (!wanted || !isAfter(kind, name, request)) {
+                return;
+            }
+            if (bytes[0] > PAGE_BYTES) {
+                page.setMore(true);
+                return;
+            }
+            String json = ResourceText.of(shape.resource());
+            bytes[0] += json.length();
+            page.addResources(LocalResource.newBuilder()
+                    .setNamespace(name.namespace())
+                    .setService(name.service())
+                    .setResource(XdsResource.newBuilder()
+                            .setKind(kind.label())
+                            .setName(name.written())
+                            .setVersion(shape.version())
+                            .setJson(json)));
+        });
+    }
+
+    private static boolean isAfter(ResourceKind kind, ResourceName name, XdsDumpRequest request) {
+        for (ResourceKind last : ResourceKind.values()) {
+            if (last.label().equals(request.getAfterKind())) {
+                int order = kind.compareTo(last);
+                return order > 0 || (order == 0 && name.written().compareTo(request.getAfterName()) > 0);
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,168 @@
+package dev.store.server.compat.xds;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.UInt32Value;
+import com.google.protobuf.util.Durations;
+import dev.store.api.v1.InstanceState;
+import dev.store.api.v1.OutlierPolicy;
+import dev.store.api.v1.Port;
+import dev.store.api.v1.TrafficBreaker;
+import dev.store.server.core.records.KnownService;
+import dev.store.server.compat.xds.v3.CircuitBreakers;
+import dev.store.server.compat.xds.v3.Cluster;
+import dev.store.server.compat.xds.v3.Http1ProtocolOptions;
+import dev.store.server.compat.xds.v3.Http2ProtocolOptions;
+import dev.store.server.compat.xds.v3.HttpProtocolOptions;
+import dev.store.server.compat.xds.v3.OutlierDetection;
+import dev.store.server.compat.xds.v3.Percent;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Clusters: how the instances of a service, or of a subset, are called. */
+final class ClusterForm {
+    private static final String HTTP = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions";
+
+    /** Clients have a limit of their own where none is said. */
+    private static final UInt32Value NO_LIMIT = UInt32Value.of(Integer.MAX_VALUE);
+
+    private static final int BUDGET_PERCENT = 20;
+
+    private static final int FAILURES = 5;
+    private static final int ERROR_PERCENT = 50;
+    private static final int ERROR_CALLS = 20;
+    private static final int EJECTED_PERCENT = 50;
+    private static final long EJECTION_MS = 10_000;
+    private static final int LONGEST_EJECTION = 16;
+
+    private ClusterForm() {}
+
+    static Cluster of(ResourceName name, Subject subject, Viewer viewer) {
+        boolean encrypted = TlsForm.isCalled(name, subject, viewer);
+        List<Port> ports = viewer.isProxy() ? ports(subject.service(), name, viewer, encrypted) : List.of();
+        boolean http2 = name.port().equals(CalledPort.GRPC)
+                || (!ports.isEmpty() && ports.stream().allMatch(CalledPort::isHttp2));
+        Cluster.EdsClusterConfig.Builder endpoints =
+                Cluster.EdsClusterConfig.newBuilder().setEdsConfig(ListenerForm.SAME_STREAM);
+        Cluster.Builder cluster = Cluster.newBuilder()
+                .setName(name.written())
+                .setType(Cluster.DiscoveryType.EDS)
+                .setEdsClusterConfig(
+                        encrypted ? endpoints.setServiceName(ResourceName.encrypted(name.written())) : endpoints)
+                .setLoadBalancingPolicy(
+                        BalancingForm.of(subject.balancing(), subject.policy().getSlowStartMs(), viewer))
+                .setCircuitBreakers(breakers(subject, viewer));
+        if (viewer.isJava()) {
+            cluster.setLrsServer(LoadReports.HERE);
+        } else if (subject.policy().getEjection().getAfterFailures() >= 0) {
+            cluster.setOutlierDetection(ejection(subject, viewer));
+        }
+        if (encrypted) {
+            cluster.setTransportSocket(TlsForm.calling(name, subject.policy(), viewer, http2));
+        } else if (ports.stream().anyMatch(CalledPort::isEncrypted)) {
+            cluster.addTransportSocketMatches(TlsForm.forTlsOnlyPorts(http2));
+        }
+        KnownService service = subject.service();
+        if (viewer.isProxy() && service != null) {
+            // Below it the registry says of all that they are well; a proxy that finds fewer goes by the same measure.
+            cluster.setCommonLbConfig(Cluster.CommonLbConfig.newBuilder()
+                    .setHealthyPanicThreshold(Percent.newBuilder().setValue(service.protectPercent())));
+        }
+        if (http2 || ports.stream().anyMatch(CalledPort::isHttp2)) {
+            cluster.putTypedExtensionProtocolOptions(HTTP, Any.pack(protocol(http2)));
+        }
+        return cluster.build();
+    }
+
+    private static List<Port> ports(
+            @Nullable KnownService service, ResourceName name, Viewer viewer, boolean encrypted) {
+        List<Port> ports = new ArrayList<>();
+        for (InstanceState state : service == null ? List.<InstanceState>of() : service.instances()) {
+            Port port = CalledPort.of(state.getInstance(), name.port(), viewer, encrypted);
+            if (port != null) {
+                ports.add(port);
+            }
+        }
+        return ports;
+    }
+
+    /** If only some instances declare HTTP/2, each request keeps its caller's protocol, so gRPC calls still work. */
+    private static HttpProtocolOptions protocol(boolean allHttp2) {
+        HttpProtocolOptions.Builder options = HttpProtocolOptions.newBuilder();
+        if (allHttp2) {
+            options.getExplicitHttpConfigBuilder().setHttp2ProtocolOptions(Http2ProtocolOptions.getDefaultInstance());
+        } else {
+            options.getUseDownstreamProtocolConfigBuilder()
+                    .setHttpProtocolOptions(Http1ProtocolOptions.getDefaultInstance())
+                    .setHttp2ProtocolOptions(Http2ProtocolOptions.getDefaultInstance());
+        }
+        return options.build();
+    }
+
+    private static CircuitBreakers breakers(Subject subject, Viewer viewer) {
+        TrafficBreaker breaker = subject.policy().getBreaker();
+        CircuitBreakers.Thresholds.Builder limits =
+                CircuitBreakers.Thresholds.newBuilder().setMaxRequests(limit(breaker.getMaxRequests()));
+        if (viewer.isProxy()) {
+            int budget = subject.policy().getRules().getRetry().getBudgetPercent();
+            limits.setMaxConnections(limit(breaker.getMaxConnections()))
+                    .setMaxPendingRequests(limit(breaker.getMaxPending()));
+            if (breaker.getMaxRetries() > 0) {
+                limits.setMaxRetries(limit(breaker.getMaxRetries()));
+            } else {
+                limits.setRetryBudget(CircuitBreakers.Thresholds.RetryBudget.newBuilder()
+                        .setBudgetPercent(Percent.newBuilder().setValue(budget == 0 ? BUDGET_PERCENT : budget)));
+            }
+        }
+        return CircuitBreakers.newBuilder().addThresholds(limits).build();
+    }
+
+    private static UInt32Value limit(int limit) {
+        return limit == 0 ? NO_LIMIT : UInt32Value.of(limit);
+    }
+
+    /** By the traffic policy if it says anything about this, else by what the service says to all its callers. */
+    private static OutlierDetection ejection(Subject subject, Viewer viewer) {
+        OutlierPolicy said = subject.service() == null
+                ? OutlierPolicy.getDefaultInstance()
+                : subject.service().policy().getOutliers();
+        boolean steered = subject.policy().hasEjection();
+        int failures = steered ? subject.policy().getEjection().getAfterFailures() : said.getConsecutiveFailures();
+        long time = orElse(steered ? subject.policy().getEjection().getTimeMs() : said.getEjectionMs(), EJECTION_MS);
+        int percent = steered ? subject.policy().getEjection().getMaxPercent() : said.getMaxEjectedPercent();
+        int errors = said.getErrorPercent();
+        OutlierDetection.Builder detection = OutlierDetection.newBuilder()
+                .setBaseEjectionTime(Durations.fromMillis(time))
+                .setMaxEjectionTime(Durations.fromMillis(LONGEST_EJECTION * time))
+                .setMaxEjectionPercent(number(percent, EJECTED_PERCENT))
+                .setEnforcingSuccessRate(UInt32Value.of(0));
+        if (errors >= 0) {
+            detection
+                    .setFailurePercentageThreshold(number(errors, ERROR_PERCENT))
+                    .setEnforcingFailurePercentage(UInt32Value.of(100))
+                    .setFailurePercentageMinimumHosts(UInt32Value.of(2));
+        }
+        if (!viewer.isProxy()) {
+            // gRPC counts no failures in a row: it looks each second at the share of those calls instead.
+            return detection
+                    .setInterval(Durations.fromSeconds(1))
+                    .setFailurePercentageRequestVolume(number(Math.max(0, failures), FAILURES))
+                    .build();
+        }
+        if (failures >= 0) {
+            detection.setConsecutive5Xx(number(failures, FAILURES));
+        }
+        return detection
+                .setEnforcingConsecutive5Xx(UInt32Value.of(failures < 0 ? 0 : 100))
+                .setFailurePercentageRequestVolume(UInt32Value.of(ERROR_CALLS))
+                .build();
+    }
+
+    private static UInt32Value number(int said, int otherwise) {
+        return UInt32Value.of(said == 0 ? otherwise : said);
+    }
+
+    private static long orElse(long said, long otherwise) {
+        return said == 0 ? otherwise : said;
+    }
+}

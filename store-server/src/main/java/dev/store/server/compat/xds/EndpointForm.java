@@ -1,0 +1,154 @@
+package dev.store.server.compat.xds;
+
+import com.google.protobuf.UInt32Value;
+import dev.store.api.traffic.TrafficShares;
+import dev.store.api.v1.Balancing;
+import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceState;
+import dev.store.api.v1.Port;
+import dev.store.api.v1.TrafficSubset;
+import dev.store.server.core.records.KnownService;
+import dev.store.server.compat.xds.v3.Address;
+import dev.store.server.compat.xds.v3.ClusterLoadAssignment;
+import dev.store.server.compat.xds.v3.Endpoint;
+import dev.store.server.compat.xds.v3.LbEndpoint;
+import dev.store.server.compat.xds.v3.Locality;
+import dev.store.server.compat.xds.v3.LocalityLbEndpoints;
+import dev.store.server.compat.xds.v3.SocketAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Endpoints: the instances that get calls, by place. Clients refuse all of them for one that is not as it should be: an address that
+ * is no IP address, a place or an address that is named twice, a priority that is left out.
+ */
+final class EndpointForm {
+    private static final int DEFAULT_WEIGHT = 100;
+
+    /** Larger weights are scaled down. Their sum must fit 32 bits, and a hash ring grows with the ratio between them. */
+    private static final int MAX_WEIGHT = 10_000;
+
+    /** The weight is that of each of its endpoints where gRPC is to see a difference; else 0. */
+    private record Spot(int priority, String region, String zone, int weight) implements Comparable<Spot> {
+        private static final Comparator<Spot> ORDER = Comparator.comparingInt(Spot::priority)
+                .thenComparing(Spot::region)
+                .thenComparing(Spot::zone)
+                .thenComparingInt(Spot::weight);
+
+        @Override
+        public int compareTo(Spot other) {
+            return ORDER.compare(this, other);
+        }
+    }
+
+    private EndpointForm() {}
+
+    /**
+     * The endpoints of a cluster.
+     *
+     * @param definer what is known of the service whose policy names the subset
+     * @param addresses IP address of a host; null if it has none yet
+     */
+    static ClusterLoadAssignment of(
+            ResourceName name,
+            Subject subject,
+            Subject definer,
+            Viewer viewer,
+            Function<String, @Nullable String> addresses) {
+        ClusterLoadAssignment.Builder all = ClusterLoadAssignment.newBuilder().setClusterName(name.written());
+        KnownService service = subject.service();
+        if (service == null) {
+            return all.build();
+        }
+        List<InstanceState> fitting = fitting(name, service, definer);
+        int[] priorities = Zones.priorities(fitting, viewer, subject);
+        boolean byWeight = !viewer.isProxy() && BalancingForm.isWeighted(subject.balancing());
+        // Envoy's round robin goes by weights, that of all other callers does not.
+        boolean inTurn = subject.balancing() == Balancing.BALANCING_ROUND_ROBIN;
+        // A process that came back under another id is registered twice until its old instance lapses.
+        Set<String> taken = new HashSet<>();
+        Map<Spot, List<LbEndpoint>> spots = new TreeMap<>();
+        int heaviest = fitting.stream()
+                .mapToInt(state -> state.getInstance().getWeight())
+                .reduce(MAX_WEIGHT, Math::max);
+        for (int i = 0; i < priorities.length; i++) {
+            Instance instance = fitting.get(i).getInstance();
+            Port port = CalledPort.of(instance, name.port(), viewer, name.isEncrypted());
+            String address = addresses.apply(instance.getAddress());
+            if (port != null && address != null && taken.add(address + " " + port.getNumber())) {
+                long given = inTurn || instance.getWeight() == 0 ? DEFAULT_WEIGHT : instance.getWeight();
+                int weight = (int) Math.max(1, given * MAX_WEIGHT / heaviest);
+                LbEndpoint.Builder endpoint = endpoint(address, port, weight);
+                if (viewer.isProxy() && !name.isEncrypted() && CalledPort.isEncrypted(port)) {
+                    endpoint.setMetadata(TlsForm.TLS_ONLY_ENDPOINT);
+                }
+                Spot spot = new Spot(priorities[i], instance.getRegion(), instance.getZone(), byWeight ? weight : 0);
+                spots.computeIfAbsent(spot, place -> new ArrayList<>()).add(endpoint.build());
+            }
+        }
+        int last = -1;
+        int next = -1;
+        for (Map.Entry<Spot, List<LbEndpoint>> spot : spots.entrySet()) {
+            if (spot.getKey().priority() != last) {
+                last = spot.getKey().priority();
+                next++;
+            }
+            all.addEndpoints(place(spot.getKey(), spot.getValue()).setPriority(next));
+        }
+        return all.build();
+    }
+
+    private static List<InstanceState> fitting(ResourceName name, KnownService service, Subject definer) {
+        if (name.subset().isEmpty()) {
+            return service.servingAnyone();
+        }
+        TrafficSubset subset =
+                TrafficShares.subset(definer.policy(), name.subset()).orElse(null);
+        return subset == null
+                ? List.of()
+                : service.serving().stream()
+                        .filter(state -> TrafficShares.isIn(
+                                subset,
+                                state.getInstance().getVersion(),
+                                state.getInstance().getTagsList(),
+                                state.getInstance().getMetadataMap()))
+                        .toList();
+    }
+
+    private static LbEndpoint.Builder endpoint(String address, Port port, int weight) {
+        return LbEndpoint.newBuilder()
+                .setEndpoint(Endpoint.newBuilder()
+                        .setAddress(Address.newBuilder()
+                                .setSocketAddress(SocketAddress.newBuilder()
+                                        .setAddress(address)
+                                        .setPortValue(port.getNumber()))))
+                .setHealthStatus(dev.store.server.compat.xds.v3.HealthStatus.HEALTHY)
+                .setLoadBalancingWeight(UInt32Value.of(weight));
+    }
+
+    private static LocalityLbEndpoints.Builder place(Spot spot, List<LbEndpoint> endpoints) {
+        Locality.Builder locality =
+                Locality.newBuilder().setRegion(spot.region()).setZone(spot.zone());
+        if (spot.weight() > 0) {
+            // Places of one priority must differ.
+            locality.setSubZone("weight " + spot.weight());
+        }
+        return LocalityLbEndpoints.newBuilder()
+                .setLocality(locality)
+                .setLoadBalancingWeight(UInt32Value.of(Math.max(1, spot.weight()) * endpoints.size()))
+                .addAllLbEndpoints(endpoints);
+    }
+
+    /** Whether an instance is well, rather than called because the service is protected. */
+    static boolean isWell(InstanceState state) {
+        return state.getStatus() != HealthStatus.HEALTH_STATUS_CRITICAL;
+    }
+}

@@ -1,0 +1,126 @@
+package dev.store.server.compat.xds;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.store.api.v1.XdsBootstrapRequest;
+import dev.store.server.settings.Endpoint;
+import dev.store.server.compat.xds.v3.HttpProtocolOptions;
+import dev.store.server.compat.xds.v3.UpstreamTlsContext;
+import java.util.List;
+
+/** The file that Envoy begins with. */
+final class EnvoyBootstrap {
+    private static final String TYPES = "type.googleapis.com/";
+    private static final String SYSTEM_FILE = "/etc/ssl/certs/ca-certificates.crt";
+
+    /** The cluster of the members, under a name that no service can have. */
+    private static final String CONTROL_PLANE = "store+members";
+
+    /** Envoy's own bound of 100 has it refuse all routes for an expression as common as that of a hash. */
+    private static final int REGEX_PROGRAM_SIZE = 1_000_000;
+
+    private final XdsBootstrapRequest request;
+    private final List<Endpoint> members;
+
+    EnvoyBootstrap(XdsBootstrapRequest request, List<Endpoint> members) {
+        this.request = request;
+        this.members = members;
+    }
+
+    /** @param node what every client says of itself */
+    ObjectNode file(ObjectNode node) {
+        ObjectNode file = node.objectNode();
+        Endpoint listen = Bootstrap.listen(request.getListen());
+        ObjectNode said = node.withObject("/metadata").put("listen", listen.toString());
+        if (request.getServicesCount() > 0) {
+            request.getServicesList().forEach(said.putArray("services")::add);
+        }
+        file.set("node", node);
+        ObjectNode dynamic = file.putObject("dynamic_resources");
+        ObjectNode stream =
+                dynamic.putObject("ads_config").put("api_type", "DELTA_GRPC").put("transport_api_version", "V3");
+        stream.putArray("grpc_services")
+                .addObject()
+                .putObject("envoy_grpc")
+                .put("cluster_name", CONTROL_PLANE)
+                .put("authority", "store")
+                // Else it comes back up to 30 s after the members do.
+                .putObject("retry_policy")
+                .putObject("retry_back_off")
+                .put("base_interval", "0.25s")
+                .put("max_interval", "3s");
+        // It lists all its extensions, which are tens of kilobytes.
+        stream.put("set_node_on_first_message_only", true);
+        for (String kind : List.of("cds_config", "lds_config")) {
+            dynamic.putObject(kind).put("resource_api_version", "V3").putObject("ads");
+        }
+        controlPlane(file.putObject("static_resources").putArray("clusters").addObject());
+        file.putObject("layered_runtime")
+                .putArray("layers")
+                .addObject()
+                .put("name", "store")
+                .putObject("static_layer")
+                .put("re2.max_program_size.error_level", REGEX_PROGRAM_SIZE);
+        return file;
+    }
+
+    private void controlPlane(ObjectNode cluster) {
+        cluster.put("name", CONTROL_PLANE).put("type", "STRICT_DNS").put("connect_timeout", "1s");
+        // Else a name with addresses of both families is dialed by IPv6 alone.
+        cluster.put("dns_lookup_family", "V4_PREFERRED");
+        ObjectNode assignment = cluster.putObject("load_assignment").put("cluster_name", CONTROL_PLANE);
+        ArrayNode endpoints = assignment.putArray("endpoints").addObject().putArray("lb_endpoints");
+        for (Endpoint member : members) {
+            endpoints
+                    .addObject()
+                    .putObject("endpoint")
+                    .putObject("address")
+                    .putObject("socket_address")
+                    .put("address", member.host())
+                    .put("port_value", member.port());
+        }
+        String http = HttpProtocolOptions.getDescriptor().getFullName();
+        cluster.putObject("typed_extension_protocol_options")
+                .putObject(http)
+                .put("@type", TYPES + http)
+                .putObject("explicit_http_config")
+                .putObject("http2_protocol_options")
+                .putObject("connection_keepalive")
+                .put("interval", "30s")
+                .put("timeout", "5s");
+        if (!request.getCaFile().isEmpty()) {
+            encrypt(cluster.putObject("transport_socket"));
+        }
+    }
+
+    private void encrypt(ObjectNode socket) {
+        ObjectNode tls = socket.put("name", "envoy.transport_sockets.tls")
+                .putObject("typed_config")
+                .put("@type", TYPES + UpstreamTlsContext.getDescriptor().getFullName())
+                .putObject("common_tls_context");
+        String authorities = request.getCaFile().equals(Bootstrap.SYSTEM) ? SYSTEM_FILE : request.getCaFile();
+        ObjectNode valid = tls.putObject("validation_context");
+        valid.putObject("trusted_ca").put("filename", authorities);
+        names(valid.putArray("match_typed_subject_alt_names"));
+        if (!request.getCertFile().isEmpty()) {
+            ObjectNode certificate = tls.putArray("tls_certificates").addObject();
+            certificate.putObject("certificate_chain").put("filename", request.getCertFile());
+            certificate
+                    .putObject("private_key")
+                    .put("filename", Bootstrap.orElse(request.getKeyFile(), request.getCertFile()));
+        }
+    }
+
+    /** Unless it is told names, Envoy takes whoever has any certificate of the authorities for a member. */
+    private void names(ArrayNode matchers) {
+        List<String> names = request.getServerName().isEmpty()
+                ? members.stream().map(Endpoint::host).distinct().toList()
+                : List.of(request.getServerName());
+        for (String name : names) {
+            matchers.addObject()
+                    .put("san_type", HostAddresses.isLiteral(name) ? "IP_ADDRESS" : "DNS")
+                    .putObject("matcher")
+                    .put("exact", name);
+        }
+    }
+}

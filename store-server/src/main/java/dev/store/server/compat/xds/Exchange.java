@@ -1,0 +1,199 @@
+package dev.store.server.compat.xds;
+
+import dev.store.api.v1.XdsClientKind;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The ACK, NACK and nonce state of one kind of resources on one stream. Used only by the stream's pump. */
+final class Exchange {
+    /** The most unanswered responses that are remembered. If the client rejects an older one, everything is sent again. */
+    private static final int MAX_IN_FLIGHT = 16;
+
+    private record Response(long nonce, List<Followed> items, List<String> removed, boolean whole) {}
+
+    private final ResourceKind kind;
+    private final Subscription subscription = new Subscription();
+    private final Deque<Response> inFlight = new ArrayDeque<>(1);
+    private final Map<Followed, Rejection> rejected = new LinkedHashMap<>();
+    private boolean asked;
+    private boolean all;
+    private boolean answered = true;
+    private String nonce = "";
+    private long sentRevision;
+    private long acknowledgedRevision;
+    private long forgottenNonce;
+    private @Nullable Rejection lastRejection;
+
+    Exchange(ResourceKind kind) {
+        this.kind = kind;
+    }
+
+    ResourceKind kind() {
+        return kind;
+    }
+
+    Subscription subscription() {
+        return subscription;
+    }
+
+    /** Whether this is the first request about the kind. */
+    boolean isFirst() {
+        boolean first = !asked;
+        asked = true;
+        return first;
+    }
+
+    /** The client follows all there is, whatever it is called. */
+    void followAll() {
+        all = true;
+    }
+
+    boolean isAll() {
+        return all;
+    }
+
+    /** Whether the client has answered every response, and nothing waits to be sent again. */
+    boolean isSettled() {
+        return answered && !subscription.hasRetries();
+    }
+
+    /** Whether the client has rejected the last response that it answered. */
+    boolean hasRefused() {
+        return lastRejection != null;
+    }
+
+    /** Whether the client has rejected the resource of this name. */
+    boolean hasRejected(String name) {
+        return rejected.keySet().stream().anyMatch(item -> item.name().written().equals(name));
+    }
+
+    /** The next part of a rejected response; null if there is none, or if the client must answer earlier parts first. */
+    Subscription.@Nullable Update nextRetry() {
+        return inFlight.size() < MAX_IN_FLIGHT / 2 ? subscription.nextRetry() : null;
+    }
+
+    /** @param whole whether the response held all resources of its kind */
+    void sent(long by, long revision, Subscription.Update update, boolean whole) {
+        answered = false;
+        nonce = Long.toString(by);
+        sentRevision = revision;
+        if (inFlight.size() == MAX_IN_FLIGHT) {
+            forgottenNonce = inFlight.remove().nonce;
+        }
+        inFlight.add(new Response(by, update.items(), update.removed(), whole));
+    }
+
+    /** Whether a request answers the last response. An earlier answer was sent before the client knew of that response. */
+    boolean isLast(String by) {
+        return Objects.equals(nonce, by);
+    }
+
+    void acknowledged(String by) {
+        Response response = take(by);
+        if (response != null) {
+            accept(response);
+        }
+        if (isLast(by)) {
+            answered = true;
+            acknowledgedRevision = sentRevision;
+            lastRejection = null;
+        }
+    }
+
+    /**
+     * Handles a NACK. Envoy discards a whole response for one bad resource, so the response is sent again in two halves, and so on,
+     * until the bad resource stands alone. That resource is not sent again until it changes.
+     */
+    void refused(String by, String reason, long atMs) {
+        answered |= isLast(by);
+        lastRejection = new Rejection(kind, "", reason, atMs);
+        Response response = take(by);
+        if (response == null) {
+            if (number(by) > 0 && number(by) <= forgottenNonce) {
+                forgottenNonce = 0;
+                subscription.names().forEach(subscription::repeat);
+            }
+            return;
+        }
+        List<Followed> items = response.items;
+        if (items.size() == 1 || response.whole) {
+            // A partial list would delete the other resources. Clients apply the valid part of a whole list, and name
+            // the rest.
+            items.stream()
+                    .filter(item ->
+                            items.size() == 1 || reason.contains(item.name().written()))
+                    .forEach(item -> rejected.put(item, new Rejection(kind, culprit(item), reason, atMs)));
+        } else if (!items.isEmpty()) {
+            subscription.retry(items.subList(0, items.size() / 2));
+            subscription.retry(items.subList(items.size() / 2, items.size()));
+        }
+        if (!items.isEmpty() && !response.whole) {
+            subscription.retryRemoval(response.removed);
+        }
+    }
+
+    private String culprit(Followed item) {
+        ResourceName name = item.name();
+        Shape sent = item.sent();
+        boolean fromPolicy = sent != null && sent.origin().policy() != 0 && kind != ResourceKind.ENDPOINTS;
+        return "the " + kind.label() + " resource " + name.written()
+                + (fromPolicy ? " from the traffic policy of " + name.namespace() + "/" + name.service() : "");
+    }
+
+    /** Removes the response with this nonce. Earlier responses that the client has not rejected count as accepted. */
+    private @Nullable Response take(String by) {
+        long number = number(by);
+        while (!inFlight.isEmpty() && inFlight.element().nonce < number) {
+            accept(inFlight.remove());
+        }
+        return !inFlight.isEmpty() && inFlight.element().nonce == number ? inFlight.remove() : null;
+    }
+
+    private void accept(Response response) {
+        if (response.whole) {
+            rejected.clear();
+        } else if (!rejected.isEmpty()) {
+            response.items.forEach(rejected::remove);
+        }
+    }
+
+    private static long number(String nonce) {
+        try {
+            return Long.parseLong(nonce);
+        } catch (NumberFormatException e) {
+            return 0;
+        }
+    }
+
+    /** The resources that the client lacks because it rejects them. */
+    Stream<Rejection> rejections() {
+        rejected.keySet().removeIf(item -> !subscription.contains(item));
+        return rejected.isEmpty() ? Stream.ofNullable(lastRejection) : rejected.values().stream();
+    }
+
+    /** @param rejections those of all kinds */
+    XdsClientKind describe(List<Rejection> rejections) {
+        XdsClientKind.Builder state = XdsClientKind.newBuilder()
+                .setKind(kind.label())
+                .setResources(subscription.size())
+                .setSentRevision(sentRevision)
+                .setAcknowledgedRevision(acknowledgedRevision);
+        List<Rejection> own = rejections.stream()
+                .filter(rejection -> rejection.kind() == kind)
+                .toList();
+        own.stream()
+                .map(Rejection::culprit)
+                .filter(culprit -> !culprit.isEmpty())
+                .forEach(state::addRejected);
+        Stream.concat(Stream.ofNullable(lastRejection), own.stream())
+                .findFirst()
+                .ifPresent(rejection -> state.setRefusal(rejection.reason()).setRefusedAtMs(rejection.atMs()));
+        return state.build();
+    }
+}

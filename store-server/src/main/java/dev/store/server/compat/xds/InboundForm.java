@@ -1,0 +1,56 @@
+package dev.store.server.compat.xds;
+
+import com.google.protobuf.Any;
+import dev.store.server.settings.Endpoint;
+import dev.store.server.core.traffic.HostPatterns;
+import dev.store.server.compat.xds.v3.Address;
+import dev.store.server.compat.xds.v3.Filter;
+import dev.store.server.compat.xds.v3.FilterChain;
+import dev.store.server.compat.xds.v3.HttpConnectionManager;
+import dev.store.server.compat.xds.v3.Listener;
+import dev.store.server.compat.xds.v3.NonForwardingAction;
+import dev.store.server.compat.xds.v3.Route;
+import dev.store.server.compat.xds.v3.RouteConfiguration;
+import dev.store.server.compat.xds.v3.Router;
+import dev.store.server.compat.xds.v3.SocketAddress;
+import dev.store.server.compat.xds.v3.TrafficDirection;
+import dev.store.server.compat.xds.v3.VirtualHost;
+
+/** What an application with gRPC listens by, see <a href="https://github.com/grpc/proposal/blob/master/A36-xds-for-servers.md">A36</a>. */
+final class InboundForm {
+    private InboundForm() {}
+
+    /** @param known whether it may know of its service; else it serves nobody without a certificate, as its policy may say so */
+    static Listener of(ResourceName name, Subject subject, Viewer viewer, boolean known) {
+        Endpoint listen = Endpoint.parse(name.port());
+        HttpConnectionManager manager = HttpConnectionManager.newBuilder()
+                .setStatPrefix(name.service())
+                .setRouteConfig(RouteConfiguration.newBuilder()
+                        .setName(name.service())
+                        .addVirtualHosts(VirtualHost.newBuilder()
+                                .setName(HostPatterns.ANY)
+                                .addDomains(HostPatterns.ANY)
+                                .addRoutes(Route.newBuilder()
+                                        .setMatch(MatchForm.ALL)
+                                        .setNonForwardingAction(NonForwardingAction.getDefaultInstance()))))
+                .addHttpFilters(ListenerForm.filter("envoy.filters.http.router", Router.getDefaultInstance()))
+                .build();
+        FilterChain.Builder chain = FilterChain.newBuilder()
+                .setName("all")
+                .addFilters(Filter.newBuilder()
+                        .setName("envoy.filters.network.http_connection_manager")
+                        .setTypedConfig(Any.pack(manager)));
+        if (!known || TlsForm.isServed(listen.port(), subject, viewer)) {
+            chain.setTransportSocket(TlsForm.serving());
+        }
+        return Listener.newBuilder()
+                .setName(name.written())
+                .setAddress(Address.newBuilder()
+                        .setSocketAddress(SocketAddress.newBuilder()
+                                .setAddress(listen.host())
+                                .setPortValue(listen.port())))
+                .setTrafficDirection(TrafficDirection.INBOUND)
+                .addFilterChains(chain)
+                .build();
+    }
+}

@@ -1,0 +1,49 @@
+package dev.store.server.compat.xds;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.Message;
+import dev.store.server.compat.xds.v3.AggregatedConfigSource;
+import dev.store.server.compat.xds.v3.ApiListener;
+import dev.store.server.compat.xds.v3.ApiVersion;
+import dev.store.server.compat.xds.v3.ConfigSource;
+import dev.store.server.compat.xds.v3.HTTPFault;
+import dev.store.server.compat.xds.v3.HttpConnectionManager;
+import dev.store.server.compat.xds.v3.HttpFilter;
+import dev.store.server.compat.xds.v3.Listener;
+import dev.store.server.compat.xds.v3.Rds;
+import dev.store.server.compat.xds.v3.Router;
+
+/** Listeners: what an application with gRPC asks for by the name of its target. */
+final class ListenerForm {
+    /** Whatever is asked for is asked for over the same stream. */
+    static final ConfigSource SAME_STREAM = ConfigSource.newBuilder()
+            .setAds(AggregatedConfigSource.getDefaultInstance())
+            .setResourceApiVersion(ApiVersion.V3)
+            .build();
+
+    static final String FAULT = "envoy.filters.http.fault";
+
+    private ListenerForm() {}
+
+    /** Says that the routes of a service are called as it is. */
+    static Listener of(ResourceName name) {
+        HttpConnectionManager manager = HttpConnectionManager.newBuilder()
+                .setStatPrefix(name.service())
+                .setRds(Rds.newBuilder().setConfigSource(SAME_STREAM).setRouteConfigName(name.written()))
+                // Does nothing where a route asks for no faults.
+                .addHttpFilters(filter(FAULT, HTTPFault.getDefaultInstance()))
+                .addHttpFilters(filter("envoy.filters.http.router", Router.getDefaultInstance()))
+                .build();
+        return Listener.newBuilder()
+                .setName(name.written())
+                .setApiListener(ApiListener.newBuilder().setApiListener(Any.pack(manager)))
+                .build();
+    }
+
+    static HttpFilter filter(String name, Message config) {
+        return HttpFilter.newBuilder()
+                .setName(name)
+                .setTypedConfig(Any.pack(config))
+                .build();
+    }
+}

@@ -1,0 +1,72 @@
+package dev.store.server.compat.xds;
+
+import dev.store.server.core.grpc.RequestStream;
+import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.compat.xds.v3.ApiVersion;
+import dev.store.server.compat.xds.v3.ConfigSource;
+import dev.store.server.compat.xds.v3.LoadReportingServiceGrpc;
+import dev.store.server.compat.xds.v3.LoadStatsRequest;
+import dev.store.server.compat.xds.v3.LoadStatsResponse;
+import dev.store.server.compat.xds.v3.SelfConfigSource;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCallStreamObserver;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+
+/**
+ * Where clients would tell how much they call, which they are never asked. Only one that could be asked counts its calls, if it is
+ * grpc-java, and so keeps within a breaker.
+ */
+final class LoadReports implements BindableService {
+    /** Says that reports would go to the member that sends the resource. */
+    static final ConfigSource HERE = ConfigSource.newBuilder()
+            .setSelf(SelfConfigSource.getDefaultInstance())
+            .setResourceApiVersion(ApiVersion.V3)
+            .build();
+
+    private final Executor executor;
+    private final Set<Unasked> streams = ConcurrentHashMap.newKeySet();
+
+    /** @param executor runs the turns of streams */
+    LoadReports(Executor executor) {
+        this.executor = executor;
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return new ServiceMethods(LoadReportingServiceGrpc.getServiceDescriptor(), AdsService.XDS)
+                .open(LoadReportingServiceGrpc.getStreamLoadStatsMethod(), Rule.known(), (caller, call) -> {
+                    Unasked stream = new Unasked(call);
+                    streams.add(stream);
+                    stream.start();
+                    return stream;
+                })
+                .bound();
+    }
+
+    void stop() {
+        streams.forEach(RequestStream::stop);
+    }
+
+    private final class Unasked extends RequestStream<LoadStatsRequest, LoadStatsResponse> {
+        Unasked(ServerCallStreamObserver<LoadStatsResponse> call) {
+            super(call, executor);
+        }
+
+        @Override
+        protected void work() {
+            while (nextRequest() != null) {
+                call().request(1);
+            }
+            finishIfDone();
+        }
+
+        @Override
+        protected void release() {
+            streams.remove(this);
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package dev.store.server.compat.xds;
+
+import dev.store.api.v1.TrafficVersion;
+import dev.store.server.core.canary.Instance;
+import dev.store.server.compat.xds.ResourceName.Place;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The listener, clusters, rate limits and route table of one proxy. Used only by the stream's pump. */
+final class Outbound {
+    /**
+     * What is kept of an {@link OutboundPlan}, whose routes would take much memory for each proxy.
+     *
+     * @param filters by name
+     */
+    private record Planned(
+            Map<Place, TrafficVersion> policies, Set<String> clusters, Shape routes, Map<String, Shape> filters) {}
+
+    private final Scope scope;
+    private final Resources resources;
+    private final Instance client;
+    private final Predicate<ResourceName> isReadable;
+    private final PolicyIsolation isolation = new PolicyIsolation();
+
+    private @Nullable Planned planned;
+    private @Nullable Planned sent;
+    private String sentNonce = "";
+    private String acceptedVersion = "";
+    private String rejectedVersion = "";
+    private String reason = "";
+    private long rejectedAtMs;
+
+    Outbound(Scope scope, Resources resources, Instance client, Predicate<ResourceName> isReadable) {
+        this.scope = scope;
+        this.resources = resources;
+        this.client = client;
+        this.isReadable = isReadable;
+    }
+
+    Set<String> namespaces() {
+        return scope.namespaces();
+    }
+
+    /** Services, policies or permissions may have changed. */
+    void invalidate() {
+        planned = null;
+    }
+
+    /** The clusters that the route table leads to. */
+    Set<String> clusters() {
+        return planned().clusters;
+    }
+
+    @Nullable
+    Shape resource(ResourceKind kind, String name) {
+        if (kind == ResourceKind.LISTENER) {
+            return resources.shared(kind, name, scope, () -> OutboundForm.listener(scope));
+        }
+        return kind == ResourceKind.ROUTES
+                ? planned().routes
+                : planned().filters.get(name);
+    }
+
+    private Planned planned() {
+        Planned next = planned;
+        while (next == null) {
+            OutboundPlan plan = new OutboundPlan(scope, resources.outline(), client, isReadable, isolation::choose);
+            Shape routes = plan.routes(resources);
+            // A table that the proxy has already answered is not sent again, so its answer is applied here.
+            boolean tryAnother = routes.version().equals(acceptedVersion)
+                    ? isolation.accepted(plan.policies())
+                    : routes.version().equals(rejectedVersion)
+                            && isolation.rejected(plan.policies(), reason, rejectedAtMs);
+            if (!tryAnother) {
+                Map<String, Shape> filters = new HashMap<>();
+                RateLimitFilters.NAMES.forEach(name -> filters.put(name, plan.filter(name, resources)));
+                next = new Planned(plan.policies(), plan.clusters(), routes, filters);
+            }
+        }
+        planned = next;
+        return next;
+    }
+
+    /** The proxy has this version of the route table from an earlier stream. */
+    void has(String version) {
+        acceptedVersion = version;
+    }
+
+    /** The planned route table was sent. */
+    void sent(String nonce) {
+        sent = planned;
+        sentNonce = nonce;
+    }
+
+    /**
+     * Applies the proxy's answer to a response with routes, and tells whether the table must be planned again.
+     *
+     * @param error null if the proxy has accepted the response
+     */
+    boolean answered(String nonce, @Nullable String error, long atMs) {
+        Planned table = sent;
+        if (table == null || !nonce.equals(sentNonce)) {
+            return false;
+        }
+        sent = null;
+        if (error == null) {
+            acceptedVersion = table.routes.version();
+            rejectedVersion = "";
+            return isolation.accepted(table.policies);
+        }
+        rejectedVersion = table.routes.version();
+        reason = error;
+        rejectedAtMs = atMs;
+        return isolation.rejected(table.policies, error, atMs);
+    }
+
+    /** The policies that the proxy has rejected. */
+    Stream<Rejection> rejections() {
+        return isolation.rejections();
+    }
+}

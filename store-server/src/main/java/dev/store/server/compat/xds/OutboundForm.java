@@ -1,0 +1,86 @@
+package dev.store.server.compat.xds;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.BoolValue;
+import com.google.protobuf.util.Durations;
+import dev.store.server.settings.Endpoint;
+import dev.store.server.core.traffic.HostTable;
+import dev.store.server.compat.xds.v3.Address;
+import dev.store.server.compat.xds.v3.Filter;
+import dev.store.server.compat.xds.v3.FilterChain;
+import dev.store.server.compat.xds.v3.HTTPFault;
+import dev.store.server.compat.xds.v3.Http1ProtocolOptions;
+import dev.store.server.compat.xds.v3.HttpConnectionManager;
+import dev.store.server.compat.xds.v3.Listener;
+import dev.store.server.compat.xds.v3.Rds;
+import dev.store.server.compat.xds.v3.Route;
+import dev.store.server.compat.xds.v3.RouteConfiguration;
+import dev.store.server.compat.xds.v3.Router;
+import dev.store.server.compat.xds.v3.SocketAddress;
+import dev.store.server.compat.xds.v3.TrafficDirection;
+import dev.store.server.compat.xds.v3.VirtualHost;
+import java.util.Map;
+import java.util.Objects;
+
+/** The listener of a proxy, and its routes: a host for each service. */
+final class OutboundForm {
+    /** Limits a caller that opens a request and never completes its headers, now that idle streams stay open. */
+    private static final long HEADERS_TIMEOUT_MINUTES = 5;
+
+    private OutboundForm() {}
+
+    static Listener listener(Scope scope) {
+        Endpoint listen = Endpoint.parse(scope.listen());
+        HttpConnectionManager manager = HttpConnectionManager.newBuilder()
+                .setStatPrefix(Scope.OUTBOUND)
+                // Only a policy's timeout ends a request. Envoy's default would end any that is quiet for five minutes.
+                .setStreamIdleTimeout(Durations.ZERO)
+                .setRequestHeadersTimeout(Durations.fromMinutes(HEADERS_TIMEOUT_MINUTES))
+                .setNormalizePath(BoolValue.of(true))
+                .setMergeSlashes(true)
+                .setStripTrailingHostDot(true)
+                .setHttpProtocolOptions(Http1ProtocolOptions.newBuilder().setAcceptHttp10(true))
+                .addUpgradeConfigs(
+                        HttpConnectionManager.UpgradeConfig.newBuilder().setUpgradeType("websocket"))
+                .setRds(Rds.newBuilder()
+                        .setConfigSource(ListenerForm.SAME_STREAM)
+                        .setRouteConfigName(Scope.OUTBOUND))
+                .addHttpFilters(ListenerForm.filter(ListenerForm.FAULT, HTTPFault.getDefaultInstance()))
+                .addAllHttpFilters(RateLimitFilters.filters())
+                .addHttpFilters(ListenerForm.filter("envoy.filters.http.router", Router.getDefaultInstance()))
+                .build();
+        return Listener.newBuilder()
+                .setName(Scope.OUTBOUND)
+                .setAddress(Address.newBuilder()
+                        .setSocketAddress(SocketAddress.newBuilder()
+                                .setAddress(listen.host())
+                                .setPortValue(listen.port())))
+                .setTrafficDirection(TrafficDirection.OUTBOUND)
+                .addFilterChains(FilterChain.newBuilder()
+                        .addFilters(Filter.newBuilder()
+                                .setName("envoy.filters.network.http_connection_manager")
+                                .setTypedConfig(Any.pack(manager))))
+                .build();
+    }
+
+    /** @param forms the routes of each service, by its id in the table */
+    static RouteConfiguration routes(HostTable table, Map<String, RouteForm> forms) {
+        RouteConfiguration.Builder routes =
+                RouteConfiguration.newBuilder().setName(Scope.OUTBOUND).setIgnorePortInHostMatching(true);
+        for (String domain : table.domains()) {
+            VirtualHost.Builder host = VirtualHost.newBuilder().setName(domain).addDomains(domain);
+            for (HostTable.Rule rule : table.rules(domain)) {
+                for (Route route : Objects.requireNonNull(forms.get(rule.id())).routes(domain, rule.path())) {
+                    host.addRoutes(
+                            rule.spelling().isEmpty()
+                                    ? route
+                                    : route.toBuilder()
+                                            .setMatch(MatchForm.withAuthority(route.getMatch(), rule.authorityRegex()))
+                                            .build());
+                }
+            }
+            routes.addVirtualHosts(host);
+        }
+        return routes.build();
+    }
+}

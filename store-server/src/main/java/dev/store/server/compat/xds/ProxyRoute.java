@@ -1,0 +1,134 @@
+package dev.store.server.compat.xds;
+
+import com.google.protobuf.UInt32Value;
+import dev.store.api.Limits;
+import dev.store.api.v1.TrafficHeaders;
+import dev.store.api.v1.TrafficRedirect;
+import dev.store.api.v1.TrafficRoute;
+import dev.store.server.core.traffic.FlatRoute;
+import dev.store.server.core.traffic.PathChange;
+import dev.store.server.core.traffic.PathCondition;
+import dev.store.server.compat.xds.v3.HeaderValue;
+import dev.store.server.compat.xds.v3.HeaderValueOption;
+import dev.store.server.compat.xds.v3.HeaderValueOption.HeaderAppendAction;
+import dev.store.server.compat.xds.v3.RedirectAction;
+import dev.store.server.compat.xds.v3.RedirectAction.RedirectResponseCode;
+import dev.store.server.compat.xds.v3.RegexMatchAndSubstitute;
+import dev.store.server.compat.xds.v3.RegexMatcher;
+import dev.store.server.compat.xds.v3.Route;
+import dev.store.server.compat.xds.v3.RouteAction;
+import dev.store.server.compat.xds.v3.RuntimeFractionalPercent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** What only proxies do with calls on a route: they change them, copy them, send them elsewhere. */
+final class ProxyRoute {
+    private static final int ALL_PERCENT = 100;
+
+    private ProxyRoute() {}
+
+    static void complete(Route.Builder made, FlatRoute flat, ResourceName name) {
+        TrafficRoute route = flat.action();
+        if (!flat.bucket().isEmpty()) {
+            RateLimitFilters.enable(made, RateLimitFilters.bucket(name, flat));
+        }
+        if (route.getRules().getRetry().getAttempts() > 1 && !route.hasRedirect()) {
+            // A request whose body did not fit the buffer is not retried.
+            made.setPerRequestBufferLimitBytes(UInt32Value.of(Limits.TRAFFIC_RETRY_BODY_BYTES));
+        }
+        made.addAllRequestHeadersToAdd(headers(route.getRequestHeaders()))
+                .addAllRequestHeadersToRemove(route.getRequestHeaders().getRemoveList())
+                .addAllResponseHeadersToAdd(headers(route.getResponseHeaders()))
+                .addAllResponseHeadersToRemove(route.getResponseHeaders().getRemoveList());
+        if (route.hasRedirect()) {
+            made.setRedirect(redirect(route.getRedirect(), flat));
+        }
+    }
+
+    /** @param mirrorCluster ignored if the route has no mirror */
+    static void complete(RouteAction.Builder action, FlatRoute flat, String mirrorCluster) {
+        TrafficRoute route = flat.action();
+        if (isPrefixRewrite(flat)) {
+            action.setPrefixRewrite(flat.change().apply(flat.paths().get(0).value()));
+        } else if (!flat.change().isNone()) {
+            action.setRegexRewrite(substitution(flat.change()));
+        }
+        if (!route.getRewrite().getHost().isEmpty()) {
+            action.setHostRewriteLiteral(route.getRewrite().getHost());
+        }
+        if (route.hasMirror()) {
+            int percent = route.getMirror().getPercent();
+            action.addRequestMirrorPolicies(RouteAction.RequestMirrorPolicy.newBuilder()
+                    .setCluster(mirrorCluster)
+                    .setRuntimeFraction(RuntimeFractionalPercent.newBuilder()
+                            .setDefaultValue(RuleForm.percent(percent == 0 ? ALL_PERCENT : percent))));
+        }
+    }
+
+    /** Whether the change amounts to replacing the text that the route's path condition has matched. */
+    private static boolean isPrefixRewrite(FlatRoute route) {
+        PathChange change = route.change();
+        PathCondition path = route.paths().get(0);
+        return !change.isNone()
+                && (path.kind() == PathCondition.Kind.EXACT
+                        || (path.kind() == PathCondition.Kind.PREFIX
+                                && !change.prefix().isEmpty()));
+    }
+
+    private static RegexMatchAndSubstitute substitution(PathChange change) {
+        String replaced = change.prefix().isEmpty() ? "[^?]*" : com.google.re2j.Pattern.quote(change.prefix());
+        return RegexMatchAndSubstitute.newBuilder()
+                .setPattern(RegexMatcher.newBuilder().setRegex("^" + replaced))
+                .setSubstitution(change.replacement().replace("\\", "\\\\"))
+                .build();
+    }
+
+    private static List<HeaderValueOption> headers(TrafficHeaders headers) {
+        List<HeaderValueOption> options = new ArrayList<>();
+        add(options, headers.getSetMap(), HeaderAppendAction.OVERWRITE_IF_EXISTS_OR_ADD);
+        add(options, headers.getAddMap(), HeaderAppendAction.APPEND_IF_EXISTS_OR_ADD);
+        return options;
+    }
+
+    private static void add(List<HeaderValueOption> to, Map<String, String> headers, HeaderAppendAction action) {
+        // In order, so that equal routes have equal bytes.
+        new TreeMap<>(headers)
+                .forEach((name, value) -> to.add(HeaderValueOption.newBuilder()
+                        .setHeader(HeaderValue.newBuilder().setKey(name).setValue(literal(value)))
+                        .setKeepEmptyValue(true)
+                        .setAppendAction(action)
+                        .build()));
+    }
+
+    /** Envoy reads {@code %NAME%} as an order to fill something in, even from its environment. */
+    private static String literal(String value) {
+        return value.replace("%", "%%");
+    }
+
+    private static RedirectAction redirect(TrafficRedirect redirect, FlatRoute flat) {
+        RedirectAction.Builder made = RedirectAction.newBuilder()
+                .setHostRedirect(redirect.getHost())
+                .setResponseCode(
+                        switch (redirect.getStatus()) {
+                            case 302 -> RedirectResponseCode.FOUND;
+                            case 303 -> RedirectResponseCode.SEE_OTHER;
+                            case 307 -> RedirectResponseCode.TEMPORARY_REDIRECT;
+                            case 308 -> RedirectResponseCode.PERMANENT_REDIRECT;
+                            default -> RedirectResponseCode.MOVED_PERMANENTLY;
+                        });
+        PathChange change = flat.change();
+        if (change.prefix().isEmpty() && !change.isNone()) {
+            made.setPathRedirect(change.replacement());
+        } else if (isPrefixRewrite(flat)) {
+            made.setPrefixRewrite(change.apply(flat.paths().get(0).value()));
+        } else if (!change.isNone()) {
+            made.setRegexRewrite(substitution(change));
+        }
+        if (redirect.getHttps()) {
+            made.setHttpsRedirect(true);
+        }
+        return made.build();
+    }
+}

@@ -1,0 +1,26 @@
+package dev.store.server.compat.xds;
+
+import dev.store.server.core.metrics.Figures;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Counts what clients could not take over. */
+final class Refusals {
+    private final Map<ResourceKind, AtomicLong> counts = new EnumMap<>(ResourceKind.class);
+
+    Refusals() {
+        for (ResourceKind kind : ResourceKind.values()) {
+            counts.put(kind, new AtomicLong());
+        }
+    }
+
+    void count(ResourceKind kind) {
+        counts.getOrDefault(kind, new AtomicLong()).incrementAndGet();
+    }
+
+    void measure(Figures figures) {
+        counts.forEach((kind, count) -> figures.counter(
+                "store_xds_refusals", "Answers that clients of xDS refused.", count.get(), "kind", kind.label()));
+    }
+}

@@ -1,0 +1,169 @@
+package dev.store.server.compat.xds;
+
+import dev.store.api.Limits;
+import dev.store.server.settings.Endpoint;
+import dev.store.server.core.traffic.FlatRoute;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a resource is called: {@code [NAMESPACE/]SERVICE[/PORT][#SUBSET[@SERVICE]]}, with a port only after a namespace, and a
+ * service after the subset if another one's policy says what belongs to it. Names of services hold neither slashes nor hashes.
+ *
+ * <p>Endpoints that are called with TLS have a name of their own, {@code …#[SUBSET]#tls}: so a client never takes ports of the one
+ * kind for those of the other while it hears of a change. What an instance of a service listens by is called {@code
+ * server:NAMESPACE/SERVICE/IP:PORT}.
+ *
+ * @param written the name as the client wrote it, which the resource must bear
+ * @param base the same without the subset
+ * @param namespace of the client if the name has none
+ * @param port name of the port, or where a server listens; empty for the first one that fits
+ * @param subset of the service's instances; empty for all
+ * @param definer service whose policy names the subset
+ */
+record ResourceName(
+        String written, String base, String namespace, String service, String port, String subset, String definer) {
+    /** What names begin with that servers listen by. */
+    static final String SERVER = "server:";
+
+    /** Where certificates change; no service lies there. */
+    static final Place SECRETS = new Place("", "secrets");
+
+    private static final String TLS = "#tls";
+    private static final Pattern PORT_NUMBER = Pattern.compile("(.+):[0-9]+");
+    private static final int PARTS = 3;
+    private static final int CHARACTERS = 4 * Limits.DISCOVERY_NAME_CHARACTERS;
+
+    /** A service, or with an empty one all of a namespace. */
+    record Place(String namespace, String service) {}
+
+    /** What is about all services of a namespace. */
+    static ResourceName ofAll(String written, String namespace) {
+        return new ResourceName(written, written, namespace, "", "", "", "");
+    }
+
+    /** What is of a client itself, wherever it looks for services. */
+    static ResourceName ofSecret(String written) {
+        return new ResourceName(written, written, SECRETS.namespace(), SECRETS.service(), "", "", SECRETS.service());
+    }
+
+    /** Null if nothing can be called like this. */
+    static @Nullable ResourceName parse(String written, String ownNamespace) {
+        if (isServer(written)) {
+            ResourceName listening = parse(written.substring(SERVER.length()), "");
+            return listening == null || !listening.isListening() ? null : listening.as(written);
+        }
+        String plain = isEncrypted(written) ? written.substring(0, written.length() - TLS.length()) : written;
+        int hash = plain.indexOf('#');
+        String base = hash < 0 ? plain : plain.substring(0, hash);
+        String[] parts = base.split("/", -1);
+        if (written.length() > CHARACTERS || parts.length > PARTS) {
+            return null;
+        }
+        for (String part : parts) {
+            if (part.isEmpty()) {
+                return null;
+            }
+        }
+        String service = parts.length == 1 ? parts[0] : parts[1];
+        String subset = hash < 0 ? "" : plain.substring(hash + 1);
+        int at = subset.indexOf('@');
+        return new ResourceName(
+                written,
+                base,
+                parts.length == 1 ? ownNamespace : parts[0],
+                service,
+                parts.length == PARTS ? parts[2] : "",
+                at < 0 ? subset : subset.substring(0, at),
+                at < 0 ? service : subset.substring(at + 1));
+    }
+
+    /** No namespace has a colon, and the name of a service alone no slashes. */
+    private static boolean isServer(String written) {
+        return written.startsWith(SERVER) && written.indexOf('/') > 0;
+    }
+
+    private static boolean isEncrypted(String written) {
+        return written.endsWith(TLS) && written.indexOf('#') < written.length() - TLS.length();
+    }
+
+    private boolean isListening() {
+        try {
+            return !port.isEmpty() && subset.isEmpty() && Endpoint.parse(port).port() > 0;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    private ResourceName as(String other) {
+        return new ResourceName(other, base, namespace, service, port, subset, definer);
+    }
+
+    /** Whether it is what an instance listens by, rather than what others call it by. */
+    boolean isServer() {
+        return isServer(written);
+    }
+
+    /** Whether it is that of endpoints which are called with TLS. */
+    boolean isEncrypted() {
+        return isEncrypted(written);
+    }
+
+    /** What the endpoints of a cluster are called where they are called with TLS. */
+    static String encrypted(String written) {
+        return written + (written.indexOf('#') < 0 ? "#" : "") + TLS;
+    }
+
+    /**
+     * The name of the cluster for a target of one of this service's routes.
+     *
+     * @param other a service of the same namespace, or this service
+     * @param qualifiedSubset as in a {@link FlatRoute}
+     * @param grpcPort whether the cluster is the one for the service's separate gRPC port
+     */
+    String cluster(String other, String qualifiedSubset, boolean grpcPort) {
+        String name = other.equals(service) ? base : base.equals(service) ? other : namespace + "/" + other;
+        if (grpcPort && (port.isEmpty() || !other.equals(service))) {
+            name = namespace + "/" + other + "/" + CalledPort.GRPC;
+        }
+        if (qualifiedSubset.isEmpty()) {
+            return name;
+        }
+        boolean ownSubset = FlatRoute.subsetDefiner(qualifiedSubset).equals(other);
+        return name + "#" + (ownSubset ? FlatRoute.subsetName(qualifiedSubset) : qualifiedSubset);
+    }
+
+    /** The name of another service in the same namespace. */
+    ResourceName sibling(String other) {
+        return new ResourceName(other, other, namespace, other, "", "", other);
+    }
+
+    /** For {@code payments:8080}, the same resource as one about the service {@code payments}; null for other names. */
+    @Nullable
+    ResourceName withoutPortNumber() {
+        Matcher number = PORT_NUMBER.matcher(service);
+        if (!number.matches() || !port.isEmpty() || !subset.isEmpty()) {
+            return null;
+        }
+        String bare = number.group(1);
+        return new ResourceName(written, base.substring(0, base.lastIndexOf(':')), namespace, bare, "", "", bare);
+    }
+
+    /** The hosts by which a proxy's callers reach the service: its name, and {@code [PORT.]SERVICE.NAMESPACE} if one was given. */
+    List<String> hosts() {
+        return base.equals(service)
+                ? List.of(service)
+                : List.of(service, (port.isEmpty() ? "" : port + ".") + service + "." + namespace);
+    }
+
+    /** The services whose changes can change the resource. */
+    Set<Place> places() {
+        Place place = new Place(namespace, service);
+        ResourceName bare = withoutPortNumber();
+        String other = bare == null ? definer : bare.service;
+        return other.equals(service) ? Set.of(place) : Set.of(place, new Place(namespace, other));
+    }
+}

@@ -1,0 +1,85 @@
+package dev.store.server.compat.xds;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.DoubleValue;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageOrBuilder;
+import com.google.protobuf.TypeRegistry;
+import com.google.protobuf.util.JsonFormat;
+import dev.store.server.compat.xds.v3.ClientSideWeightedRoundRobin;
+import dev.store.server.compat.xds.v3.Cluster;
+import dev.store.server.compat.xds.v3.ClusterLoadAssignment;
+import dev.store.server.compat.xds.v3.DownstreamTlsContext;
+import dev.store.server.compat.xds.v3.HTTPFault;
+import dev.store.server.compat.xds.v3.HttpConnectionManager;
+import dev.store.server.compat.xds.v3.HttpProtocolOptions;
+import dev.store.server.compat.xds.v3.LeastRequest;
+import dev.store.server.compat.xds.v3.Listener;
+import dev.store.server.compat.xds.v3.LocalRateLimit;
+import dev.store.server.compat.xds.v3.PreviousHostsPredicate;
+import dev.store.server.compat.xds.v3.Random;
+import dev.store.server.compat.xds.v3.RingHash;
+import dev.store.server.compat.xds.v3.RoundRobin;
+import dev.store.server.compat.xds.v3.RouteConfiguration;
+import dev.store.server.compat.xds.v3.Router;
+import dev.store.server.compat.xds.v3.Secret;
+import dev.store.server.compat.xds.v3.UpstreamTlsContext;
+import dev.store.server.compat.xds.v3.WrrLocality;
+import java.util.List;
+
+/** Resources as JSON, in the names of Envoy's API. Nobody but people who look for something needs it. */
+final class ResourceText {
+    private static final JsonFormat.Printer PRINTER = JsonFormat.printer()
+            .preservingProtoFieldNames()
+            .omittingInsignificantWhitespace()
+            .usingTypeRegistry(TypeRegistry.newBuilder()
+                    .add(List.of(
+                            Cluster.getDescriptor(),
+                            ClusterLoadAssignment.getDescriptor(),
+                            Listener.getDescriptor(),
+                            RouteConfiguration.getDescriptor(),
+                            HttpConnectionManager.getDescriptor(),
+                            HttpProtocolOptions.getDescriptor(),
+                            Router.getDescriptor(),
+                            PreviousHostsPredicate.getDescriptor(),
+                            HTTPFault.getDescriptor(),
+                            LocalRateLimit.getDescriptor(),
+                            UpstreamTlsContext.getDescriptor(),
+                            DownstreamTlsContext.getDescriptor(),
+                            RoundRobin.getDescriptor(),
+                            LeastRequest.getDescriptor(),
+                            Random.getDescriptor(),
+                            RingHash.getDescriptor(),
+                            WrrLocality.getDescriptor(),
+                            ClientSideWeightedRoundRobin.getDescriptor(),
+                            DoubleValue.getDescriptor()))
+                    .build());
+
+    private ResourceText() {}
+
+    /** A resource as people may see it: without keys. */
+    static String of(Any resource) {
+        try {
+            return resource.is(Secret.class) ? print(withoutKey(resource.unpack(Secret.class))) : print(resource);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("a resource that was made here", e);
+        }
+    }
+
+    private static Secret withoutKey(Secret secret) {
+        return secret.hasTlsCertificate()
+                ? secret.toBuilder()
+                        .setTlsCertificate(
+                                secret.getTlsCertificate().toBuilder().clearPrivateKey())
+                        .build()
+                : secret;
+    }
+
+    private static String print(MessageOrBuilder resource) {
+        try {
+            return PRINTER.print(resource);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("a resource that was made here", e);
+        }
+    }
+}

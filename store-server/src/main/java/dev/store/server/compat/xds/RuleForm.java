@@ -1,0 +1,133 @@
+package dev.store.server.compat.xds;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.UInt32Value;
+import com.google.protobuf.util.Durations;
+import dev.store.api.v1.TrafficFault;
+import dev.store.api.v1.TrafficRateLimit;
+import dev.store.api.v1.TrafficRetry;
+import dev.store.server.compat.xds.v3.FaultAbort;
+import dev.store.server.compat.xds.v3.FaultDelay;
+import dev.store.server.compat.xds.v3.FractionalPercent;
+import dev.store.server.compat.xds.v3.HTTPFault;
+import dev.store.server.compat.xds.v3.LocalRateLimit;
+import dev.store.server.compat.xds.v3.PreviousHostsPredicate;
+import dev.store.server.compat.xds.v3.RetryPolicy;
+import dev.store.server.compat.xds.v3.RuntimeFractionalPercent;
+import dev.store.server.compat.xds.v3.TokenBucket;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/** Retries, faults and rate limits of a route. */
+final class RuleForm {
+    private static final List<String> ALWAYS = List.of("unavailable", "503", "connect-failure", "reset");
+
+    /** What the clients of gRPC can try again; proxies know these statuses of gRPC too, and no others. */
+    private static final Set<String> GRPC =
+            Set.of("cancelled", "deadline-exceeded", "internal", "resource-exhausted", "unavailable");
+
+    /** What gRPC sees as unavailable. */
+    private static final Set<String> GONE =
+            Set.of("502", "503", "504", "5xx", "gateway-error", "connect-failure", "reset");
+
+    private static final long BACKOFF_MS = 25;
+    private static final int LONGEST_BACKOFF = 10;
+    private static final long SECOND_MS = 1_000;
+
+    /** So often a proxy chooses anew, to find an instance that has not failed the call yet. */
+    private static final int CHOICES = 20;
+
+    /** Envoy refuses all routes for one whose bucket is filled more often. */
+    private static final long SHORTEST_FILL_MS = 50;
+
+    private RuleForm() {}
+
+    static RetryPolicy retry(TrafficRetry retry, Viewer viewer) {
+        Set<String> on = new LinkedHashSet<>();
+        RetryPolicy.Builder made = RetryPolicy.newBuilder();
+        for (String written : retry.getOnCount() == 0 ? ALWAYS : retry.getOnList()) {
+            // Policies spell statuses as gRPC does, xDS with hyphens.
+            String reason = written.replace('_', '-');
+            if (GRPC.contains(reason)) {
+                on.add(reason);
+            } else if (!viewer.isProxy()) {
+                if (GONE.contains(reason)) {
+                    on.add("unavailable");
+                }
+            } else if (reason.equals("4xx")) {
+                // Envoy has a word for 5xx only.
+                on.add("retriable-status-codes");
+                IntStream.range(400, 500).forEach(made::addRetriableStatusCodes);
+            } else if (reason.chars().allMatch(Character::isDigit)) {
+                on.add("retriable-status-codes");
+                made.addRetriableStatusCodes(Integer.parseInt(reason));
+            } else {
+                on.add(reason);
+            }
+        }
+        long first = retry.getBackoffMs() == 0 ? BACKOFF_MS : retry.getBackoffMs();
+        long longest = retry.getMaxBackoffMs() == 0 ? LONGEST_BACKOFF * first : retry.getMaxBackoffMs();
+        made.setRetryOn(String.join(",", on))
+                .setNumRetries(UInt32Value.of(retry.getAttempts() - 1))
+                .setRetryBackOff(RetryPolicy.RetryBackOff.newBuilder()
+                        .setBaseInterval(Durations.fromMillis(first))
+                        .setMaxInterval(Durations.fromMillis(Math.max(first, longest))));
+        if (viewer.isProxy()) {
+            made.setHostSelectionRetryMaxAttempts(CHOICES)
+                    .addRetryHostPredicate(RetryPolicy.RetryHostPredicate.newBuilder()
+                            .setName("envoy.retry_host_predicates.previous_hosts")
+                            .setTypedConfig(Any.pack(PreviousHostsPredicate.getDefaultInstance())));
+        }
+        if (retry.getPerTryTimeoutMs() > 0) {
+            made.setPerTryTimeout(Durations.fromMillis(retry.getPerTryTimeoutMs()));
+        }
+        return made.build();
+    }
+
+    /** A default retry policy for requests that must not be repeated once an instance may have read them. */
+    static RetryPolicy onlyIfUnsent(RetryPolicy retry) {
+        return retry.toBuilder()
+                .setRetryOn(retry.getRetryOn().replace("reset", "reset-before-request"))
+                .build();
+    }
+
+    static HTTPFault fault(TrafficFault fault) {
+        HTTPFault.Builder made = HTTPFault.newBuilder();
+        if (fault.getDelayPercent() > 0 && fault.getDelayMs() > 0) {
+            made.setDelay(FaultDelay.newBuilder()
+                    .setFixedDelay(Durations.fromMillis(fault.getDelayMs()))
+                    .setPercentage(percent(fault.getDelayPercent())));
+        }
+        if (fault.getAbortPercent() > 0) {
+            made.setAbort(FaultAbort.newBuilder()
+                    .setHttpStatus(fault.getAbortStatus())
+                    .setPercentage(percent(fault.getAbortPercent())));
+        }
+        return made.build();
+    }
+
+    static LocalRateLimit limit(TrafficRateLimit limit) {
+        int burst = limit.getBurst() == 0 ? limit.getRequests() : limit.getBurst();
+        long per = limit.getPerMs() == 0 ? SECOND_MS : limit.getPerMs();
+        long periods = (SHORTEST_FILL_MS + per - 1) / per;
+        int tokens = (int) Math.min(Integer.MAX_VALUE, periods * limit.getRequests());
+        RuntimeFractionalPercent always = RuntimeFractionalPercent.newBuilder()
+                .setDefaultValue(percent(100))
+                .build();
+        return LocalRateLimit.newBuilder()
+                .setStatPrefix("store")
+                .setTokenBucket(TokenBucket.newBuilder()
+                        .setMaxTokens(burst)
+                        .setTokensPerFill(UInt32Value.of(tokens))
+                        .setFillInterval(Durations.fromMillis(periods * per)))
+                .setFilterEnabled(always)
+                .setFilterEnforced(always)
+                .build();
+    }
+
+    static FractionalPercent percent(int percent) {
+        return FractionalPercent.newBuilder().setNumerator(percent).build();
+    }
+}

@@ -1,0 +1,60 @@
+package dev.store.server.compat.xds;
+
+import dev.store.api.v1.InstanceState;
+import dev.store.api.v1.ServicePolicy;
+import dev.store.server.core.records.KnownService;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** Which instances are called first: those near the caller, and others only where those are too few. */
+final class Zones {
+    private Zones() {}
+
+    /** Priorities of the instances, in their order; some numbers may be left out. */
+    static int[] priorities(List<InstanceState> instances, Viewer viewer, Subject subject) {
+        KnownService service = subject.service();
+        ServicePolicy policy = service == null ? ServicePolicy.getDefaultInstance() : service.policy();
+        List<String> failover = subject.policy().getFailoverZonesList();
+        boolean nowhere = viewer.zone().isEmpty() && viewer.region().isEmpty();
+        boolean alike = nowhere || (policy.getNoZonePreference() && failover.isEmpty());
+        int[] priorities = new int[instances.size()];
+        NavigableMap<Integer, Long> healthy = new TreeMap<>();
+        for (int i = 0; i < priorities.length; i++) {
+            InstanceState state = instances.get(i);
+            priorities[i] = alike ? 0 : distance(state, viewer, failover);
+            healthy.merge(priorities[i], EndpointForm.isWell(state) ? 1L : 0L, Long::sum);
+        }
+        int nearest = nearest(healthy, Math.max(1, policy.getZoneMinHealthy()));
+        for (int i = 0; i < priorities.length; i++) {
+            priorities[i] = Math.max(nearest, priorities[i]);
+        }
+        return priorities;
+    }
+
+    /** How far one must look to find enough instances that are well. */
+    private static int nearest(NavigableMap<Integer, Long> healthy, int least) {
+        long found = 0;
+        for (Map.Entry<Integer, Long> at : healthy.entrySet()) {
+            found += at.getValue();
+            if (found >= least) {
+                return at.getKey();
+            }
+        }
+        return healthy.isEmpty() ? 0 : healthy.lastKey();
+    }
+
+    private static int distance(InstanceState state, Viewer viewer, List<String> failover) {
+        String zone = state.getInstance().getZone();
+        if (!zone.isEmpty() && zone.equals(viewer.zone())) {
+            return 0;
+        }
+        if (!failover.isEmpty()) {
+            int place = failover.indexOf(zone);
+            return 1 + (place < 0 ? failover.size() : place);
+        }
+        String region = state.getInstance().getRegion();
+        return !region.isEmpty() && region.equals(viewer.region()) ? 1 : 2;
+    }
+}

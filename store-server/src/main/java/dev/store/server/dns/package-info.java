@@ -1,7 +1,0 @@
-/**
- * DNS: services as names, for whatever can ask for an address. It reads what the registry has in memory, and changes nothing.
- */
-@NullMarked
-package dev.store.server.dns;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** etcd's protocol as JSON over HTTP, for clients that have no gRPC. */
-@NullMarked
-package dev.store.server.etcd.json;
-
-import org.jspecify.annotations.NullMarked;

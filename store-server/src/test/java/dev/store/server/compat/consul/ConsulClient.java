@@ -1,0 +1,84 @@
+package dev.store.server.compat.consul;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Requests as clients of Consul make them. */
+final class ConsulClient {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final HttpClient client =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final String url;
+    private final String token;
+
+    ConsulClient(int port) {
+        this(port, "");
+    }
+
+    /** @param token proves who asks; empty for nobody */
+    ConsulClient(int port, String token) {
+        this.token = token;
+        url = "http://127.0.0.1:" + port + "/v1/";
+    }
+
+    record Answer(int status, String body, long index) {
+        JsonNode json() {
+            try {
+                return JSON.readTree(body);
+            } catch (IOException e) {
+                throw new AssertionError(body, e);
+            }
+        }
+    }
+
+    private HttpRequest request(String method, String path, String body) {
+        return HttpRequest.newBuilder(URI.create(url + path))
+                .header("X-Consul-Token", token)
+                .method(method, body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body))
+                .build();
+    }
+
+    private static Answer answer(HttpResponse<String> response) {
+        return new Answer(
+                response.statusCode(),
+                response.body(),
+                response.headers().firstValueAsLong("X-Consul-Index").orElse(0));
+    }
+
+    Answer get(String path) {
+        return send("GET", path, "");
+    }
+
+    Answer put(String path, String body) {
+        return send("PUT", path, body);
+    }
+
+    Answer delete(String path) {
+        return send("DELETE", path, "");
+    }
+
+    Answer send(String method, String path, String body) {
+        return later(method, path, body).join();
+    }
+
+    /** For a request that waits. */
+    CompletableFuture<Answer> later(String path) {
+        return later("GET", path, "");
+    }
+
+    private CompletableFuture<Answer> later(String method, String path, String body) {
+        return client.sendAsync(request(method, path, body), BodyHandlers.ofString())
+                .orTimeout(20, TimeUnit.SECONDS)
+                .thenApply(ConsulClient::answer);
+    }
+}

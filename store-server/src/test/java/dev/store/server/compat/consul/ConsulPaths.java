@@ -1,0 +1,20 @@
+package dev.store.server.compat.consul;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The routes of the Consul API, for tests in other packages. */
+public final class ConsulPaths {
+    private ConsulPaths() {}
+
+    /** The HTTP methods of each path. A path that ends with a slash is followed by a name. */
+    public static Map<String, List<String>> all() {
+        Map<String, List<String>> paths = new TreeMap<>();
+        ConsulRoutes.all()
+                .routes()
+                .forEach((path, route) -> paths.put(
+                        "/v1/" + path, route.methods().stream().map(Enum::name).toList()));
+        return paths;
+    }
+}

@@ -1,0 +1,101 @@
+package dev.store.server.compat.dns;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.DiscoveryGrpc;
+import dev.store.api.v1.Grant;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.KeySelector;
+import dev.store.api.v1.Port;
+import dev.store.api.v1.RegisterRequest;
+import dev.store.server.testing.TestCluster;
+import dev.store.server.testing.TestRights;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.SimpleResolver;
+import org.xbill.DNS.Type;
+
+/** The DNS port of a node, asked over the network. */
+@Timeout(60)
+class DnsPortTest {
+    @TempDir
+    Path folder;
+
+    @Test
+    void whatIsRegisteredIsFoundByThoseWhoMayKnowOfIt() throws IOException {
+        int port = TestCluster.freePort();
+        try (TestCluster cluster = TestCluster.start(folder, 1, Map.of("dns.listen", "127.0.0.1:" + port))) {
+            TestCluster.Node node = cluster.node(0);
+            assertThat(ask(port, false).getRcode()).isEqualTo(Rcode.NXDOMAIN);
+
+            node.discovery()
+                    .register(RegisterRequest.newBuilder()
+                            .setInstance(Instance.newBuilder()
+                                    .setService("web")
+                                    .setNode("n")
+                                    .setId("i")
+                                    .setAddress("10.0.0.1")
+                                    .addPorts(Port.newBuilder().setNumber(80)))
+                            .build());
+
+            assertThat(ask(port, false).getSection(Section.ANSWER)).hasSize(1);
+            assertThat(ask(port, true).getSection(Section.ANSWER)).hasSize(1);
+
+            TestRights rights = TestRights.enforce(node);
+            assertThat(ask(port, false).getRcode()).isEqualTo(Rcode.REFUSED);
+
+            assertOnlyReadableServicesShow(rights, port);
+        }
+    }
+
+    /** The service {@code web} exists and is not readable. */
+    private static void assertOnlyReadableServicesShow(TestRights rights, int port) throws IOException {
+        Grant own = Grant.newBuilder()
+                .setKind(AccessKind.ACCESS_KIND_SERVICES)
+                .addActions(AccessAction.ACCESS_ACTION_READ)
+                .setNames(KeySelector.newBuilder().setPrefix(ByteString.copyFromUtf8("own")))
+                .build();
+        rights.role("own", own).user("anonymous", "own");
+        DiscoveryGrpc.newBlockingStub(rights.as("root"))
+                .register(RegisterRequest.newBuilder()
+                        .setInstance(Instance.newBuilder()
+                                .setService("own.alias")
+                                .setNode("n")
+                                .setId("i")
+                                .setAddress("web.service.store"))
+                        .build());
+
+        assertThat(ask(port, "own.alias.service.store.", false).getSection(Section.ANSWER))
+                .extracting(Record::getType)
+                .containsExactly(Type.CNAME);
+        for (String name : List.of("_tcp.web.service.store.", "1.0.0.10.in-addr.arpa.", "consul.service.store.")) {
+            assertThat(ask(port, name, false).getRcode()).as(name).isEqualTo(Rcode.REFUSED);
+        }
+        assertThat(ask(port, "_green.service.store.", false).getRcode()).isEqualTo(Rcode.NOERROR);
+    }
+
+    private static Message ask(int port, boolean tcp) throws IOException {
+        return ask(port, "web.service.store.", tcp);
+    }
+
+    private static Message ask(int port, String name, boolean tcp) throws IOException {
+        SimpleResolver resolver = new SimpleResolver("127.0.0.1");
+        resolver.setPort(port);
+        resolver.setTCP(tcp);
+        resolver.setTimeout(Duration.ofSeconds(20));
+        return resolver.send(Asked.query(name, Type.A));
+    }
+}

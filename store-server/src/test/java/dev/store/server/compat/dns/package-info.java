@@ -1,0 +1,4 @@
+@NullMarked
+package dev.store.server.compat.dns;
+
+import org.jspecify.annotations.NullMarked;

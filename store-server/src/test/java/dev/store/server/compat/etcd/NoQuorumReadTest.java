@@ -1,0 +1,30 @@
+package dev.store.server.compat.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.server.compat.etcd.v3.RangeResponse;
+import dev.store.server.testing.TestCluster;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("full")
+@Timeout(120)
+class NoQuorumReadTest {
+    @Test
+    void aSerializableReadOfAnUnwrittenKeyspaceNeedsNoQuorum(@TempDir Path folder) throws Exception {
+        try (TestCluster cluster = TestCluster.start(folder, 3, Map.of())) {
+            cluster.node(0).stop();
+            cluster.node(1).stop();
+
+            RangeResponse response = new EtcdStubs(cluster.node(2).channel())
+                    .kv()
+                    .range(EtcdStubs.rangeOf("a").setSerializable(true).build());
+
+            assertThat(response.getKvsList()).isEmpty();
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package dev.store.server.compat.etcd.json;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
+import dev.store.api.v1.KVGrpc;
+import dev.store.api.v1.Put;
+import dev.store.api.v1.PutRequest;
+import dev.store.server.testing.CallerKinds;
+import dev.store.server.testing.MadeUpRequest;
+import dev.store.server.testing.OneNode;
+import dev.store.server.testing.RawHttp;
+import dev.store.server.testing.TestRights;
+import dev.store.server.testing.WhoMayCall;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** The gateway asks for the rights that the methods behind its paths need. */
+class GatewayRightsTest extends OneNode {
+    private final WhoMayCall table = new WhoMayCall();
+    private final RawHttp http = new RawHttp(node());
+
+    @Test
+    void eachPathOfTheGatewayIsForThoseWhoMayCallTheMethodBehindIt() throws IOException {
+        TestRights rights = TestRights.enforce(node());
+        CallerKinds callers = new CallerKinds(rights);
+        List<String> wrong = new ArrayList<>();
+
+        for (var path : EtcdPaths.METHODS.entrySet()) {
+            callers.takeAway();
+            List<Boolean> passed = new ArrayList<>();
+            for (String caller : CallerKinds.ALL) {
+                String name = caller + path.getKey().replace('/', '-');
+                if (path.getKey().equals("/election/observe")) {
+                    // An election without a leader sends no response.
+                    var unused = KVGrpc.newBlockingStub(rights.as("root"))
+                            .put(PutRequest.newBuilder()
+                                    .setPut(Put.newBuilder().setKey(ByteString.copyFromUtf8(name + "/1")))
+                                    .build());
+                }
+                passed.add(RawHttp.passes(
+                        http.answer("POST", "/v3" + path.getKey(), caller, request(path.getValue(), name))));
+                callers.enforce();
+            }
+            wrong.add(table.judge(path.getValue().getFullMethodName(), passed));
+        }
+
+        assertThat(wrong).isNotEmpty();
+        assertThat(wrong.stream().filter(line -> !line.isEmpty())).isEmpty();
+    }
+
+    private static String request(MethodDescriptor<Message, Message> method, String name) throws IOException {
+        Message prototype = Objects.requireNonNull(
+                ((PrototypeMarshaller<Message>) method.getRequestMarshaller()).getMessagePrototype());
+        return JsonFormat.printer().print(MadeUpRequest.about(name, prototype.getDescriptorForType()));
+    }
+}

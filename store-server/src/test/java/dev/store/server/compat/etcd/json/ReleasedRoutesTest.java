@@ -1,0 +1,20 @@
+package dev.store.server.compat.etcd.json;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.server.testing.Released;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ReleasedRoutesTest {
+    @Test
+    void everyReleasedPathOfTheJsonGatewayIsStillServed() {
+        List<String> served = EtcdPaths.METHODS.keySet().stream()
+                .flatMap(path -> Stream.of("/v3" + path, "/v3beta" + path))
+                .filter(path -> EtcdPaths.method(path) != null)
+                .toList();
+
+        assertThat(Released.missing("routes.txt", served)).isEmpty();
+    }
+}

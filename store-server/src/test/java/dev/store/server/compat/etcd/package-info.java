@@ -1,0 +1,4 @@
+@NullMarked
+package dev.store.server.compat.etcd;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,87 @@
+package dev.store.server.compat.eureka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceState;
+import dev.store.api.v1.ServicePolicy;
+import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.KnownServices;
+import java.time.Duration;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** The delta of a registry in memory, whose background thread never runs. */
+class RecentChangesTest {
+    private final NavigableMap<String, KnownService> services = new TreeMap<>();
+    private final AtomicLong nanos = new AtomicLong();
+    private final RecentChanges changes = new RecentChanges(new Applications(new Registry()), task -> {}, nanos::get);
+
+    @Test
+    void theFirstDeltaHasEveryInstanceAndChangesExpireAfterThreeMinutes() {
+        put("shop", "10.0.0.1");
+        assertThat(delta().findValuesAsText("ipAddr")).containsExactly("10.0.0.1");
+        long version = changes.deltaVersion();
+
+        nanos.addAndGet(Duration.ofSeconds(181).toNanos());
+
+        assertThat(delta().findValuesAsText("ipAddr")).isEmpty();
+        assertThat(delta().findValuesAsText("apps__hashcode")).containsExactly("UP_1_");
+        assertThat(changes.deltaVersion()).isGreaterThan(version);
+    }
+
+    @Test
+    void aRegistryThatASnapshotReplacedIsComparedWithTheOldOne() {
+        put("shop", "10.0.0.1");
+        delta();
+
+        services.clear();
+        changes.replaced();
+
+        assertThat(delta().findValuesAsText("actionType")).containsExactly("DELETED");
+    }
+
+    private JsonNode delta() {
+        changes.deltaVersion();
+        return changes.list();
+    }
+
+    private void put(String service, String address) {
+        List<InstanceState> instances = List.of(InstanceState.newBuilder()
+                .setInstance(Instance.newBuilder().setService(service).setAddress(address))
+                .build());
+        services.put(
+                service,
+                new KnownService(service, 1, ServicePolicy.getDefaultInstance(), 0, false, instances, instances));
+        changes.changed(Applications.NAMESPACE, Set.of(service));
+    }
+
+    private final class Registry implements KnownServices {
+        @Override
+        public @Nullable KnownService service(String namespace, String name) {
+            return services.get(name);
+        }
+
+        @Override
+        public NavigableSet<String> names(String namespace) {
+            return services.navigableKeySet();
+        }
+
+        @Override
+        public Set<String> namespaces() {
+            return Set.of(Applications.NAMESPACE);
+        }
+
+        @Override
+        public void follow(Changes listener) {
+            // The tests call the listener themselves.
+        }
+    }
+}

@@ -1,0 +1,229 @@
+package dev.store.server.compat.xds;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.ConfigDraft;
+import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigKey;
+import dev.store.api.v1.ConfigPublishRequest;
+import dev.store.api.v1.ConfigType;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.Port;
+import dev.store.api.v1.RegisterRequest;
+import dev.store.server.testing.OneNode;
+import dev.store.server.compat.xds.v3.Cluster;
+import dev.store.server.compat.xds.v3.DeltaDiscoveryRequest;
+import dev.store.server.compat.xds.v3.DeltaDiscoveryResponse;
+import dev.store.server.compat.xds.v3.Node;
+import dev.store.server.compat.xds.v3.Resource;
+import dev.store.server.compat.xds.v3.RouteConfiguration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A proxy that is led to all services. It answers as Envoy does: it asks for the endpoints of each cluster that it is sent. */
+class AllServicesTest extends OneNode {
+    private ScriptedClient<DeltaDiscoveryRequest, DeltaDiscoveryResponse> envoy;
+
+    @BeforeEach
+    void connect() {
+        register("front", "1");
+        envoy = ScriptedClient.delta(node().channel());
+        envoy.send(ask(ResourceKind.CLUSTER)
+                .setNode(Node.newBuilder().setId("edge").setUserAgentName("envoy"))
+                .build());
+    }
+
+    @AfterEach
+    void leave() {
+        envoy.leave();
+    }
+
+    private void register(String service, String id) {
+        var unused = node().discovery()
+                .register(RegisterRequest.newBuilder()
+                        .setInstance(Instance.newBuilder()
+                                .setService(service)
+                                .setNode("n")
+                                .setId(id)
+                                .setVersion(id)
+                                .setAddress("127.0.0.1")
+                                .addPorts(Port.newBuilder().setNumber(8000 + Integer.parseInt(id))))
+                        .build());
+    }
+
+    private void steer(String service, String policy) {
+        var unused = ConfigGrpc.newBlockingStub(node().channel())
+                .publish(ConfigPublishRequest.newBuilder()
+                        .addDrafts(ConfigDraft.newBuilder()
+                                .setKey(ConfigKey.newBuilder()
+                                        .setGroup("store.traffic")
+                                        .setName(service))
+                                .setType(ConfigType.CONFIG_TYPE_YAML)
+                                .setContent(ByteString.copyFromUtf8(policy)))
+                        .build());
+    }
+
+    private static DeltaDiscoveryRequest.Builder ask(ResourceKind kind) {
+        return DeltaDiscoveryRequest.newBuilder().setTypeUrl(kind.url());
+    }
+
+    private void acknowledge(DeltaDiscoveryResponse answer) {
+        envoy.send(DeltaDiscoveryRequest.newBuilder()
+                .setTypeUrl(answer.getTypeUrl())
+                .setResponseNonce(answer.getNonce())
+                .build());
+    }
+
+    /** Takes the next answer over, and says of what kind it is. */
+    private DeltaDiscoveryResponse next(ResourceKind expected) throws InterruptedException {
+        return takeOver(envoy.next(), expected);
+    }
+
+    private DeltaDiscoveryResponse takeOver(DeltaDiscoveryResponse answer, ResourceKind expected) {
+        assertThat(answer.getTypeUrl()).isEqualTo(expected.url());
+        acknowledge(answer);
+        if (expected == ResourceKind.CLUSTER) {
+            envoy.send(ask(ResourceKind.ENDPOINTS)
+                    .addAllResourceNamesSubscribe(endpoints(answer))
+                    .build());
+        }
+        return answer;
+    }
+
+    private static List<String> endpoints(DeltaDiscoveryResponse clusters) {
+        return clusters.getResourcesList().stream()
+                .map(resource -> ScriptedClient.as(Cluster.class, resource.getResource()))
+                .map(cluster -> cluster.getEdsClusterConfig().getServiceName().isEmpty()
+                        ? cluster.getName()
+                        : cluster.getEdsClusterConfig().getServiceName())
+                .toList();
+    }
+
+    private static List<String> names(DeltaDiscoveryResponse answer) {
+        return answer.getResourcesList().stream().map(Resource::getName).toList();
+    }
+
+    private List<String> clustersAndRoutes() throws InterruptedException {
+        List<String> clusters = new ArrayList<>(names(next(ResourceKind.CLUSTER)));
+        next(ResourceKind.ENDPOINTS);
+        envoy.send(ask(ResourceKind.LISTENER).build());
+        assertThat(names(next(ResourceKind.LISTENER))).containsExactly("outbound");
+        envoy.send(
+                ask(ResourceKind.ROUTES).addResourceNamesSubscribe("outbound").build());
+        Resource routes = next(ResourceKind.ROUTES).getResources(0);
+        assertThat(EnvoyRules.broken(routes.getResource())).isEmpty();
+        return clusters;
+    }
+
+    @Test
+    void routesComeOnceTheProxyHasTheirClustersAndEndpoints() throws Exception {
+        envoy.send(ask(ResourceKind.LISTENER).build());
+        envoy.send(
+                ask(ResourceKind.ROUTES).addResourceNamesSubscribe("outbound").build());
+
+        // The listener first: answers that are due together come in the order of their kinds, not of the requests.
+        DeltaDiscoveryResponse clusters = envoy.next();
+        next(ResourceKind.LISTENER);
+        assertThat(names(takeOver(clusters, ResourceKind.CLUSTER))).contains("front");
+        next(ResourceKind.ENDPOINTS);
+        next(ResourceKind.ROUTES);
+    }
+
+    @Test
+    void aNewServiceAndANewPolicyReachTheProxyInAnOrderWithoutHoles() throws Exception {
+        assertThat(clustersAndRoutes()).contains("front").doesNotContain("new");
+
+        register("new", "1");
+        assertThat(names(next(ResourceKind.CLUSTER))).containsExactly("new");
+        next(ResourceKind.ENDPOINTS);
+        next(ResourceKind.ROUTES);
+        steer("front", "routes: [{match: {path: /new}, targets: [{service: new}]}]");
+
+        RouteConfiguration routes = ScriptedClient.as(
+                RouteConfiguration.class,
+                next(ResourceKind.ROUTES).getResources(0).getResource());
+        assertThat(routes.toString()).contains("/new", "cluster: \"new\"");
+    }
+
+    @Test
+    void anEncryptedServiceHasEndpointsOfItsOwnAndHoldsUpNoRoutes() throws Exception {
+        assertThat(clustersAndRoutes()).doesNotContain("vault");
+        register("vault", "1");
+        next(ResourceKind.CLUSTER);
+        next(ResourceKind.ENDPOINTS);
+        next(ResourceKind.ROUTES);
+
+        steer("vault", "tls: {mode: mutual}");
+        assertThat(endpoints(next(ResourceKind.CLUSTER))).containsExactly("vault##tls");
+        assertThat(names(next(ResourceKind.ENDPOINTS))).containsExactly("vault##tls");
+        steer("vault", "{tls: {mode: mutual}, timeout: 7s}");
+
+        assertThat(names(next(ResourceKind.ROUTES))).containsExactly("outbound");
+    }
+
+    @Test
+    void whereOnlyInstancesChangeOnlyTheirEndpointsAreSent() throws Exception {
+        assertThat(clustersAndRoutes()).contains("front");
+
+        register("front", "2");
+        assertThat(names(next(ResourceKind.ENDPOINTS))).containsExactly("front");
+        register("front", "3");
+        assertThat(names(next(ResourceKind.ENDPOINTS))).containsExactly("front");
+        assertThat(envoy.hasAnswer()).isFalse();
+    }
+
+    /** Has the proxy know all, and then a service with two versions that no other test knows. */
+    private void ownService() throws InterruptedException {
+        assertThat(clustersAndRoutes()).doesNotContain(name());
+        register(name(), "1");
+        next(ResourceKind.CLUSTER);
+        next(ResourceKind.ENDPOINTS);
+        next(ResourceKind.ROUTES);
+        register(name(), "2");
+        next(ResourceKind.ENDPOINTS);
+    }
+
+    @Test
+    void aChangedClusterIsFollowedByItsEndpointsThoughTheyAreTheSame() throws Exception {
+        ownService();
+
+        steer(name(), "breaker: {maxRequests: 3}");
+
+        assertThat(names(next(ResourceKind.CLUSTER))).containsExactly(name());
+        assertThat(names(next(ResourceKind.ENDPOINTS))).containsExactly(name());
+    }
+
+    @Test
+    void aSubsetKeepsItsClusterAndEndpointsUntilTheProxyHasRoutesWithoutIt() throws Exception {
+        ownService();
+        steer(name(), "{subsets: {old: {version: 1}}, routes: [{target: {subset: old}}]}");
+        next(ResourceKind.CLUSTER);
+        next(ResourceKind.ENDPOINTS);
+        next(ResourceKind.ROUTES);
+
+        steer(name(), "{subsets: {new: {version: 2}}, routes: [{target: {subset: new}}]}");
+
+        assertThat(next(ResourceKind.CLUSTER).getRemovedResourcesList()).isEmpty();
+        assertThat(names(next(ResourceKind.ENDPOINTS))).containsExactly(name() + "#new");
+        next(ResourceKind.ROUTES);
+        assertThat(next(ResourceKind.CLUSTER).getRemovedResourcesList()).containsExactly(name() + "#old");
+    }
+
+    @Test
+    void aProxyThatComesBackIsToldWhichClustersHaveGoneMeanwhile() throws Exception {
+        envoy.leave();
+        envoy = ScriptedClient.delta(node().channel());
+        envoy.send(ask(ResourceKind.CLUSTER)
+                .setNode(Node.newBuilder().setId("edge").setUserAgentName("envoy"))
+                .putInitialResourceVersions("front#gone", "1")
+                .build());
+
+        acknowledge(envoy.next());
+
+        assertThat(envoy.next().getRemovedResourcesList()).containsExactly("front#gone");
+    }
+}

@@ -1,0 +1,108 @@
+package dev.store.server.compat.xds;
+
+import com.google.protobuf.StringValue;
+import dev.store.api.v1.DeregisterRequest;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceRef;
+import dev.store.api.v1.Port;
+import dev.store.api.v1.RegisterRequest;
+import dev.store.server.testing.TestCluster.Node;
+import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Server;
+import io.grpc.ServerBuilder;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.ProtoUtils;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.ServerCalls;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/** An application that answers with its own name, registered as an instance of a service. */
+final class Backend implements AutoCloseable {
+    private static final MethodDescriptor<StringValue, StringValue> WHO = method("Who");
+
+    /** Is never answered. */
+    private static final MethodDescriptor<StringValue, StringValue> NEVER = method("Never");
+
+    private final Node member;
+    private final InstanceRef ref;
+    private final Server server;
+
+    private Backend(Node member, InstanceRef ref, Server server) {
+        this.member = member;
+        this.ref = ref;
+        this.server = server;
+    }
+
+    private static MethodDescriptor<StringValue, StringValue> method(String name) {
+        return MethodDescriptor.<StringValue, StringValue>newBuilder()
+                .setType(MethodDescriptor.MethodType.UNARY)
+                .setFullMethodName("test.Names/" + name)
+                .setRequestMarshaller(ProtoUtils.marshaller(StringValue.getDefaultInstance()))
+                .setResponseMarshaller(ProtoUtils.marshaller(StringValue.getDefaultInstance()))
+                .build();
+    }
+
+    static Backend start(Node member, Instance.Builder instance) throws IOException {
+        return start(
+                member,
+                instance,
+                NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
+    }
+
+    /** @param listening where and how it listens */
+    static Backend start(Node member, Instance.Builder instance, ServerBuilder<?> listening) throws IOException {
+        Server server = listening
+                .addService(ServerServiceDefinition.builder("test.Names")
+                        .addMethod(WHO, ServerCalls.asyncUnaryCall((request, answers) -> {
+                            answers.onNext(StringValue.of(instance.getId()));
+                            answers.onCompleted();
+                        }))
+                        .addMethod(NEVER, ServerCalls.asyncUnaryCall((request, answers) -> {}))
+                        .build())
+                .build()
+                .start();
+        instance.setNode("here")
+                .setAddress("localhost")
+                .addPorts(Port.newBuilder().setName("grpc").setProtocol("grpc").setNumber(server.getPort()));
+        member.discovery()
+                .register(RegisterRequest.newBuilder().setInstance(instance).build());
+        InstanceRef ref = InstanceRef.newBuilder()
+                .setService(instance.getService())
+                .setNode("here")
+                .setId(instance.getId())
+                .build();
+        return new Backend(member, ref, server);
+    }
+
+    /** Name of the instance that answers. */
+    static String call(Channel channel) {
+        return ClientCalls.blockingUnaryCall(
+                        channel,
+                        WHO,
+                        io.grpc.CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS),
+                        StringValue.getDefaultInstance())
+                .getValue();
+    }
+
+    /** Begins a call that goes on until it is canceled. */
+    static Future<StringValue> hang(Channel channel) {
+        return ClientCalls.futureUnaryCall(
+                channel.newCall(NEVER, io.grpc.CallOptions.DEFAULT), StringValue.getDefaultInstance());
+    }
+
+    void deregister() {
+        var unused = member.discovery()
+                .deregister(DeregisterRequest.newBuilder().setRef(ref).build());
+    }
+
+    @Override
+    public void close() {
+        server.shutdownNow();
+    }
+}

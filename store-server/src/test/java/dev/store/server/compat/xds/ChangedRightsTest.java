@@ -1,0 +1,53 @@
+package dev.store.server.compat.xds;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.Grant;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.Port;
+import dev.store.api.v1.RegisterRequest;
+import dev.store.server.testing.OneNode;
+import dev.store.server.testing.TestRights;
+import dev.store.server.compat.xds.v3.ClusterLoadAssignment;
+import dev.store.server.compat.xds.v3.DiscoveryResponse;
+import org.junit.jupiter.api.Test;
+
+/** Rights change while a client is connected, and its services do not. */
+class ChangedRightsTest extends OneNode {
+    private static int places(DiscoveryResponse answer) {
+        return ScriptedClient.as(ClusterLoadAssignment.class, answer.getResources(0))
+                .getEndpointsCount();
+    }
+
+    @Test
+    void aClientIsShownAServiceOnceItMayReadItAndLosesItsStreamWithTheRight() throws Exception {
+        var unused = node().discovery()
+                .register(RegisterRequest.newBuilder()
+                        .setInstance(Instance.newBuilder()
+                                .setService("shop")
+                                .setNode("n")
+                                .setId("1")
+                                .setAddress("127.0.0.1")
+                                .addPorts(Port.newBuilder().setNumber(80)))
+                        .build());
+        Grant keys = Grant.newBuilder()
+                .setKind(AccessKind.ACCESS_KIND_KEYS)
+                .addActions(AccessAction.ACCESS_ACTION_READ)
+                .build();
+        TestRights rights = TestRights.enforce(node()).role("keys", keys).token("app", "keys");
+        var client = ScriptedClient.whole(rights.as("app"));
+        client.send(ScriptedClient.ask(ResourceKind.ENDPOINTS, "shop"));
+        assertThat(places(client.next())).isZero();
+
+        rights.role(
+                "keys",
+                keys,
+                keys.toBuilder().setKind(AccessKind.ACCESS_KIND_SERVICES).build());
+        assertThat(places(client.next())).isOne();
+
+        rights.role("keys", keys);
+        assertThat(client.end()).hasMessageContaining("the rights of the caller have changed");
+    }
+}

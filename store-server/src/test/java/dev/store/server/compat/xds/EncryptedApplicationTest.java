@@ -1,0 +1,120 @@
+package dev.store.server.compat.xds;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.ConfigDraft;
+import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigKey;
+import dev.store.api.v1.ConfigPublishRequest;
+import dev.store.api.v1.ConfigType;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.XdsBootstrapRequest;
+import dev.store.api.v1.XdsClientType;
+import dev.store.api.v1.XdsGrpc;
+import dev.store.server.testing.OneNode;
+import dev.store.server.testing.TestAuthority;
+import dev.store.server.testing.TestCluster;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.InsecureServerCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.NameResolverRegistry;
+import io.grpc.xds.XdsChannelCredentials;
+import io.grpc.xds.XdsNameResolverProvider;
+import io.grpc.xds.XdsServerBuilder;
+import io.grpc.xds.XdsServerCredentials;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Applications with grpc-java that show each other certificates because a traffic policy says so. */
+class EncryptedApplicationTest extends OneNode {
+    private static final String SERVICE = "vault";
+
+    @TempDir
+    Path files;
+
+    private final List<XdsNameResolverProvider> resolvers = new ArrayList<>();
+    private final List<ManagedChannel> channels = new ArrayList<>();
+
+    @AfterEach
+    void leave() {
+        channels.forEach(ManagedChannel::shutdownNow);
+        resolvers.forEach(NameResolverRegistry.getDefaultRegistry()::deregister);
+    }
+
+    private Map<String, Object> bootstrap(Path folder, String certificate) throws IOException {
+        String file = XdsGrpc.newBlockingStub(node().channel())
+                .bootstrap(XdsBootstrapRequest.newBuilder()
+                        .setType(XdsClientType.XDS_CLIENT_TYPE_GRPC)
+                        .setNode(name())
+                        .setAppCaFile(folder.resolve("ca.crt").toString())
+                        .setAppCertFile(folder.resolve(certificate + ".crt").toString())
+                        .setAppKeyFile(folder.resolve(certificate + ".key").toString())
+                        .setServes(SERVICE)
+                        .build())
+                .getText();
+        return new ObjectMapper().readValue(file, new TypeReference<>() {});
+    }
+
+    private ManagedChannel channel(String scheme, Map<String, Object> bootstrap) {
+        XdsNameResolverProvider resolver = XdsNameResolverProvider.createForTest(scheme, bootstrap);
+        NameResolverRegistry.getDefaultRegistry().register(resolver);
+        resolvers.add(resolver);
+        ManagedChannel channel = Grpc.newChannelBuilder(
+                        scheme + ":///" + SERVICE, XdsChannelCredentials.create(InsecureChannelCredentials.create()))
+                .build();
+        channels.add(channel);
+        return channel;
+    }
+
+    @Test
+    void onlyACertificateOfTheSameAuthorityOpensAnInstance() throws Exception {
+        TestAuthority authority = new TestAuthority(files, "ca");
+        authority.write("vault", "CN=vault", List.of(SERVICE));
+        authority.write("shop", "CN=shop", List.of("shop"));
+        Path elsewhere = Files.createDirectory(files.resolve("elsewhere"));
+        new TestAuthority(elsewhere, "ca").write("shop", "CN=shop", List.of("shop"));
+        // It believes the instance, which does not believe it.
+        Files.copy(
+                files.resolve("ca.crt"),
+                elsewhere.resolve("ca.crt"),
+                java.nio.file.StandardCopyOption.REPLACE_EXISTING);
+        var unused = ConfigGrpc.newBlockingStub(node().channel())
+                .publish(ConfigPublishRequest.newBuilder()
+                        .addDrafts(ConfigDraft.newBuilder()
+                                .setKey(ConfigKey.newBuilder()
+                                        .setGroup("store.traffic")
+                                        .setName(SERVICE))
+                                .setType(ConfigType.CONFIG_TYPE_YAML)
+                                .setContent(ByteString.copyFromUtf8("tls: {mode: mutual}")))
+                        .build());
+        int port = TestCluster.freePort();
+
+        try (Backend instance = Backend.start(
+                node(),
+                Instance.newBuilder().setService(SERVICE).setId("one"),
+                XdsServerBuilder.forPort(port, XdsServerCredentials.create(InsecureServerCredentials.create()))
+                        .overrideBootstrapForTest(bootstrap(files, "vault")))) {
+            assertThat(Backend.call(channel("xds-shop", bootstrap(files, "shop"))))
+                    .isEqualTo("one");
+            ManagedChannel stranger = channel("xds-stranger", bootstrap(elsewhere, "shop"));
+            assertThatThrownBy(() -> Backend.call(stranger)).hasMessageContaining("UNAVAILABLE");
+            ManagedChannel plain = Grpc.newChannelBuilder("127.0.0.1:" + port, InsecureChannelCredentials.create())
+                    .build();
+            channels.add(plain);
+            assertThatThrownBy(() -> Backend.call(plain)).hasMessageContaining("UNAVAILABLE");
+            instance.deregister();
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package dev.store.server.compat.xds;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.GeneratedMessage;
+import dev.store.server.compat.xds.v3.Cluster;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Envoy's API as its makers publish it, beside the part of it that is spoken here. */
+final class EnvoyApi {
+    private EnvoyApi() {}
+
+    private static void add(Map<String, Descriptor> to, Descriptor message) {
+        to.put(message.getFullName(), message);
+        message.getNestedTypes().stream()
+                .filter(nested -> !nested.getOptions().getMapEntry())
+                .forEach(nested -> add(to, nested));
+    }
+
+    /** The message of Envoy's that one here is a part of. */
+    static Descriptor theirs(Descriptor ours) {
+        Descriptor outer = ours.getContainingType();
+        if (outer != null) {
+            return Objects.requireNonNull(
+                    theirs(outer).findNestedTypeByName(ours.getName()), () -> "Envoy has no " + ours.getFullName());
+        }
+        try {
+            return (Descriptor) Class.forName("io.envoyproxy." + ours.getFullName())
+                    .getMethod("getDescriptor")
+                    .invoke(null);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("Envoy has no " + ours.getFullName(), e);
+        }
+    }
+
+    /** All messages that are spoken here. */
+    static Collection<Descriptor> ours() {
+        Map<String, Descriptor> ours = new TreeMap<>();
+        files().forEach(file -> file.getMessageTypes().forEach(message -> add(ours, message)));
+        return ours.values();
+    }
+
+    /** The files that the messages here were generated from. */
+    static Collection<FileDescriptor> files() {
+        Map<String, FileDescriptor> files = new TreeMap<>();
+        try (Stream<Path> classes = Files.list(
+                Path.of(Objects.requireNonNull(Cluster.class.getResource(".")).toURI()))) {
+            for (String name : classes.map(path -> String.valueOf(path.getFileName()))
+                    .filter(name -> name.endsWith(".class") && !name.contains("$"))
+                    .toList()) {
+                Class<?> type = Class.forName(Cluster.class.getPackageName() + "." + name.replace(".class", ""));
+                if (GeneratedMessage.class.isAssignableFrom(type)) {
+                    FileDescriptor file =
+                            ((Descriptor) type.getMethod("getDescriptor").invoke(null)).getFile();
+                    files.put(file.getName(), file);
+                }
+            }
+        } catch (IOException | URISyntaxException | ReflectiveOperationException e) {
+            throw new LinkageError("messages of the server", e);
+        }
+        return files.values();
+    }
+}

@@ -1,0 +1,61 @@
+package dev.store.server.compat.xds;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumDescriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** The messages here against Envoy's own: each field has its name, number and type there. */
+class EnvoyApiTest {
+    @Test
+    void eachFieldIsEnvoys() {
+        List<String> wrong = new ArrayList<>();
+        int fields = 0;
+        for (Descriptor ours : EnvoyApi.ours()) {
+            Descriptor theirs = EnvoyApi.theirs(ours);
+            for (FieldDescriptor field : ours.getFields()) {
+                fields++;
+                FieldDescriptor real = theirs.findFieldByName(field.getName());
+                if (real == null || !shape(real).equals(shape(field))) {
+                    wrong.add(field.getFullName() + ": " + shape(field) + ", and there "
+                            + (real == null ? "nothing" : shape(real)));
+                }
+            }
+        }
+
+        assertThat(fields).isGreaterThan(100);
+        assertThat(wrong).isEmpty();
+    }
+
+    private static String shape(FieldDescriptor field) {
+        String type =
+                switch (field.getJavaType()) {
+                    case MESSAGE ->
+                        field.isMapField() ? "map" : field.getMessageType().getFullName();
+                    case ENUM -> values(field.getEnumType());
+                    default -> field.getType().toString();
+                };
+        return field.getNumber() + (field.isRepeated() ? " repeated " : " ") + type;
+    }
+
+    private static String values(EnumDescriptor type) {
+        Set<String> values = new HashSet<>();
+        for (EnumValueDescriptor value : type.getValues()) {
+            values.add(value.getName() + "=" + value.getNumber());
+        }
+        return type.getFullName() + values;
+    }
+
+    @Test
+    void noFileIsLeftOut() {
+        assertThat(EnvoyApi.files()).extracting(FileDescriptor::getName).hasSizeGreaterThan(20);
+    }
+}

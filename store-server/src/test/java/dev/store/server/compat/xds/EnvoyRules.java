@@ -1,0 +1,204 @@
+package dev.store.server.compat.xds;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.OneofDescriptor;
+import com.google.protobuf.Duration;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.Durations;
+import io.envoyproxy.pgv.validate.Validate;
+import java.lang.reflect.InvocationTargetException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * What Envoy demands of its configuration, as its API says it beside each field: it refuses what breaks one of these rules. So do
+ * fields that it does not know.
+ */
+final class EnvoyRules {
+    private final List<String> broken = new ArrayList<>();
+
+    private EnvoyRules() {}
+
+    /** The rules that a message of Envoy's breaks, and where. */
+    static List<String> broken(Message message) {
+        EnvoyRules rules = new EnvoyRules();
+        rules.check(message.getDescriptorForType().getName(), message);
+        return rules.broken;
+    }
+
+    /** The same for a message as it is made here. */
+    static List<String> broken(Any resource) {
+        return broken(theirs(resource));
+    }
+
+    private static Message theirs(Any any) {
+        String type = any.getTypeUrl().substring(any.getTypeUrl().indexOf('/') + 1);
+        String name = type.startsWith("google.protobuf.")
+                ? type.replace("google.protobuf.", "com.google.protobuf.")
+                : "io.envoyproxy." + type;
+        try {
+            return (Message)
+                    Class.forName(name).getMethod("parseFrom", ByteString.class).invoke(null, any.getValue());
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("Envoy has no " + type, e instanceof InvocationTargetException ? e.getCause() : e);
+        }
+    }
+
+    private void check(String path, Message message) {
+        if (!message.getUnknownFields().asMap().isEmpty()) {
+            broken.add(path + ": unknown fields "
+                    + message.getUnknownFields().asMap().keySet());
+        }
+        if (message instanceof Any any) {
+            if (!any.getTypeUrl().isEmpty()) {
+                check(path + "[" + any.getTypeUrl().replaceAll(".*\\.", "") + "]", theirs(any));
+            }
+            return;
+        }
+        Descriptor type = message.getDescriptorForType();
+        for (OneofDescriptor choice : type.getRealOneofs()) {
+            if (choice.getOptions().getExtension(Validate.required) && !message.hasOneof(choice)) {
+                broken.add(path + "." + choice.getName() + ": one of them is required");
+            }
+        }
+        for (FieldDescriptor field : type.getFields()) {
+            check(path + "." + field.getName(), message, field);
+        }
+    }
+
+    private void check(String path, Message message, FieldDescriptor field) {
+        Validate.FieldRules rules = field.getOptions().getExtension(Validate.rules);
+        Object value = message.getField(field);
+        if (field.isRepeated()) {
+            List<?> items = (List<?>) value;
+            if (field.isMapField()) {
+                check(path, items.size(), rules.getMap());
+            } else {
+                check(path, items, rules.getRepeated());
+            }
+            for (Object item : items) {
+                if (!field.isMapField()) {
+                    value(path + "[]", item, rules.getRepeated().getItems());
+                }
+                if (item instanceof Message nested) {
+                    check(path + "[]", nested);
+                }
+            }
+            return;
+        }
+        boolean there = !field.hasPresence() || message.hasField(field);
+        if (!there) {
+            boolean required = rules.getMessage().getRequired()
+                    || rules.getAny().getRequired()
+                    || rules.getDuration().getRequired();
+            // Of a choice it means: if it is chosen.
+            if (required && field.getRealContainingOneof() == null) {
+                broken.add(path + ": required");
+            }
+            return;
+        }
+        value(path, value, rules);
+        if (value instanceof Message nested) {
+            check(path, nested);
+        }
+    }
+
+    private void check(String path, int pairs, Validate.MapRules rules) {
+        if (pairs < rules.getMinPairs()) {
+            broken.add(path + ": at least " + rules.getMinPairs() + " entries");
+        }
+    }
+
+    private void check(String path, List<?> items, Validate.RepeatedRules rules) {
+        if (items.size() < rules.getMinItems() || (rules.hasMaxItems() && items.size() > rules.getMaxItems())) {
+            broken.add(path + ": " + items.size() + " items, and the rule is " + rules);
+        }
+        if (rules.getUnique() && new HashSet<>(items).size() < items.size()) {
+            broken.add(path + ": twice the same");
+        }
+    }
+
+    private void value(String path, Object value, Validate.FieldRules rules) {
+        for (Map.Entry<FieldDescriptor, Object> of : rules.getAllFields().entrySet()) {
+            String kind = of.getKey().getName();
+            if (kind.equals("message") || kind.equals("repeated") || kind.equals("map")) {
+                continue;
+            }
+            Object plain = plain(value);
+            for (Map.Entry<FieldDescriptor, Object> rule :
+                    ((Message) of.getValue()).getAllFields().entrySet()) {
+                if (!holds(plain, rule.getKey().getName(), rule.getValue(), (Message) of.getValue())) {
+                    broken.add(path + ": " + plain + ", and the rule is "
+                            + rule.getKey().getName() + " " + rule.getValue());
+                }
+            }
+        }
+    }
+
+    /** The value within a wrapper, and numbers that compare. */
+    private static Object plain(Object value) {
+        if (value instanceof Duration duration) {
+            return (double) Durations.toNanos(duration);
+        }
+        if (value instanceof Message wrapper
+                && wrapper.getDescriptorForType().getFile().getName().equals("google/protobuf/wrappers.proto")) {
+            return plain(wrapper.getField(wrapper.getDescriptorForType().findFieldByNumber(1)));
+        }
+        if (value instanceof Integer number) {
+            // All of Envoy's are unsigned, or small.
+            return (double) Integer.toUnsignedLong(number);
+        }
+        return value instanceof Number number ? (Object) number.doubleValue() : value;
+    }
+
+    private static boolean holds(Object value, String rule, Object bound, Message rules) {
+        Object limit = plain(bound);
+        return switch (rule) {
+            case "lt" -> (double) value < (double) limit;
+            case "lte" -> (double) value <= (double) limit;
+            case "gt" -> (double) value > (double) limit;
+            case "gte" -> (double) value >= (double) limit;
+            case "const" -> value.equals(limit);
+            case "in" -> ((List<?>) bound).stream().anyMatch(one -> plain(one).equals(number(value)));
+            case "not_in" ->
+                ((List<?>) bound).stream().noneMatch(one -> plain(one).equals(number(value)));
+            case "min_len" -> length(value) >= (double) limit;
+            case "max_len" -> length(value) <= (double) limit;
+            case "min_bytes" -> value.toString().length() >= (double) limit;
+            case "max_bytes" -> value.toString().length() <= (double) limit;
+            case "prefix" -> value.toString().startsWith(bound.toString());
+            case "suffix" -> value.toString().endsWith(bound.toString());
+            case "pattern" ->
+                Pattern.compile(bound.toString()).matcher(value.toString()).find();
+            case "well_known_regex" -> isHeader(value.toString(), String.valueOf(bound));
+            case "defined_only" -> !(value instanceof EnumValueDescriptor known) || known.getIndex() >= 0;
+            // These go with others.
+            case "required", "strict", "ignore_empty" -> true;
+            default -> throw new IllegalStateException("a rule that is new here: " + rule + " of " + rules);
+        };
+    }
+
+    private static Object number(Object value) {
+        return value instanceof EnumValueDescriptor known ? (Object) (double) known.getNumber() : value;
+    }
+
+    private static double length(Object value) {
+        return value instanceof ByteString bytes
+                ? bytes.size()
+                : value.toString().length();
+    }
+
+    private static boolean isHeader(String text, String regex) {
+        return regex.toLowerCase(Locale.ROOT).contains("name")
+                ? text.matches(":?[0-9a-zA-Z!#$%&'*+.^_|~`-]*")
+                : text.chars().noneMatch(c -> c < ' ' && c != '\t');
+    }
+}

@@ -1,0 +1,45 @@
+package dev.store.server.compat.xds;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.server.testing.AnswersTaken;
+import dev.store.server.testing.HeapUse;
+import dev.store.server.compat.xds.v3.DiscoveryResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** How many resources clients may follow goes by what one of them takes. */
+@Tag("full")
+class FollowedMemoryTest {
+    private static final int CLIENTS = 100;
+    private static final int NAMES = 1_000;
+
+    private final SmallPlane plane = new SmallPlane(Long.MAX_VALUE);
+    private final List<WholeStream> clients = new ArrayList<>();
+
+    private void connect() {
+        for (int i = 0; i < CLIENTS; i++) {
+            // Each client brings texts of its own.
+            AnswersTaken<DiscoveryResponse> call = new AnswersTaken<>();
+            clients.add(plane.connect(
+                    call,
+                    IntStream.range(0, NAMES).mapToObj(k -> "service-" + k).toArray(String[]::new)));
+            call.answers.clear();
+        }
+    }
+
+    private void leave() {
+        clients.forEach(WholeStream::cancel);
+        clients.clear();
+    }
+
+    @Test
+    void aFollowedResourceTakesNoMoreThanIsReckoned() {
+        long each = HeapUse.freed(this::connect, this::leave) / CLIENTS / NAMES;
+
+        assertThat(each).isBetween(Proxies.RESOURCE_BYTES / 2L, (long) Proxies.RESOURCE_BYTES);
+    }
+}

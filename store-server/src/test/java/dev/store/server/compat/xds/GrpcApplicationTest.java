@@ -1,0 +1,141 @@
+package dev.store.server.compat.xds;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.ConfigDraft;
+import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigKey;
+import dev.store.api.v1.ConfigPublishRequest;
+import dev.store.api.v1.ConfigType;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.XdsBootstrapRequest;
+import dev.store.api.v1.XdsClientType;
+import dev.store.api.v1.XdsGrpc;
+import dev.store.server.testing.OneNode;
+import dev.store.server.testing.TestCluster;
+import io.grpc.ManagedChannel;
+import io.grpc.NameResolverRegistry;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.xds.XdsNameResolverProvider;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** An application with grpc-java that is steered by a member, as its users run it. */
+class GrpcApplicationTest extends OneNode {
+    private static final String SCHEME = "xds-test";
+
+    private XdsNameResolverProvider resolvers;
+
+    @BeforeEach
+    void bootstrap() throws IOException {
+        String file = XdsGrpc.newBlockingStub(node().channel())
+                .bootstrap(XdsBootstrapRequest.newBuilder()
+                        .setType(XdsClientType.XDS_CLIENT_TYPE_GRPC)
+                        .setNode(name())
+                        .build())
+                .getText();
+        resolvers = XdsNameResolverProvider.createForTest(
+                SCHEME, new ObjectMapper().readValue(file, new TypeReference<Map<String, Object>>() {}));
+        NameResolverRegistry.getDefaultRegistry().register(resolvers);
+    }
+
+    @AfterEach
+    void forget() {
+        NameResolverRegistry.getDefaultRegistry().deregister(resolvers);
+    }
+
+    private static ManagedChannel channel(String service) {
+        return NettyChannelBuilder.forTarget(SCHEME + ":///" + service)
+                .usePlaintext()
+                .build();
+    }
+
+    private static Instance.Builder instance(String service, String id) {
+        return Instance.newBuilder().setService(service).setId(id);
+    }
+
+    @Test
+    void callsGoToInstancesAsTheyComeAndGo() throws IOException {
+        try (Backend a = Backend.start(node(), instance("payments", "a"))) {
+            ManagedChannel channel = channel("payments");
+            assertThat(Backend.call(channel)).isEqualTo("a");
+
+            try (Backend b = Backend.start(node(), instance("payments", "b"))) {
+                Set<String> seen = new HashSet<>();
+                TestCluster.await("calls reach both", () -> seen.add(Backend.call(channel)) && seen.size() == 2);
+
+                a.deregister();
+                TestCluster.await("calls reach the other one only", () -> {
+                    List<String> next = List.of(Backend.call(channel), Backend.call(channel));
+                    return next.equals(List.of("b", "b"));
+                });
+            }
+            channel.shutdownNow();
+        }
+    }
+
+    @Test
+    void aBreakerHoldsBackWhatIsTooMuchAtOnce() throws IOException {
+        publish("busy", "breaker: {maxRequests: 1}");
+        try (Backend a = Backend.start(node(), instance("busy", "a"))) {
+            ManagedChannel channel = channel("busy");
+            assertThat(Backend.call(channel)).isEqualTo("a");
+
+            Future<?> first = Backend.hang(channel);
+
+            assertThatThrownBy(() -> Backend.call(channel))
+                    .hasMessageStartingWith("UNAVAILABLE: Cluster max concurrent");
+            first.cancel(true);
+            TestCluster.await("the next one gets through", () -> isAnswered(channel));
+            a.deregister();
+            channel.shutdownNow();
+        }
+    }
+
+    private static boolean isAnswered(ManagedChannel channel) {
+        try {
+            return Backend.call(channel).equals("a");
+        } catch (StatusRuntimeException e) {
+            return false;
+        }
+    }
+
+    private void publish(String service, String policy) {
+        var unused = ConfigGrpc.newBlockingStub(node().channel())
+                .publish(ConfigPublishRequest.newBuilder()
+                        .addDrafts(ConfigDraft.newBuilder()
+                                .setKey(ConfigKey.newBuilder()
+                                        .setGroup("store.traffic")
+                                        .setName(service))
+                                .setType(ConfigType.CONFIG_TYPE_YAML)
+                                .setContent(ByteString.copyFromUtf8(policy)))
+                        .build());
+    }
+
+    @Test
+    void aServiceThatIsNotKnownFailsAtOnce() {
+        ManagedChannel channel = channel("nobody");
+        long start = System.nanoTime();
+
+        assertThatThrownBy(() -> Backend.call(channel))
+                .isInstanceOfSatisfying(
+                        StatusRuntimeException.class,
+                        e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE));
+        // Clients that are not answered wait for 15 s.
+        assertThat(System.nanoTime() - start).isLessThan(10_000_000_000L);
+        channel.shutdownNow();
+    }
+}

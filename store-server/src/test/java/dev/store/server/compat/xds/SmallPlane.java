@@ -1,0 +1,156 @@
+package dev.store.server.compat.xds;
+
+import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceState;
+import dev.store.api.v1.Port;
+import dev.store.api.v1.ServicePolicy;
+import dev.store.api.v1.TrafficVersion;
+import dev.store.raft.Caller;
+import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.grpc.NameLookups;
+import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.traffic.GrayPolicy;
+import dev.store.server.core.traffic.TrafficPolicies;
+import dev.store.server.testing.AnswersTaken;
+import dev.store.server.compat.xds.ResourceName.Place;
+import dev.store.server.compat.xds.v3.DiscoveryRequest;
+import dev.store.server.compat.xds.v3.DiscoveryResponse;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A control plane without a member around it: everything happens in the thread of the test, and time is what it says. */
+final class SmallPlane implements KnownServices, TrafficPolicies, XdsParts.Shown {
+    static final String NAMESPACE = "default";
+
+    private final NavigableMap<String, KnownService> services = new TreeMap<>();
+    final Proxies proxies;
+    private final XdsParts parts;
+    private long revision;
+    private long nanos = 1;
+
+    /** @param most how many resources all clients may follow together */
+    SmallPlane(long most) {
+        Outline outline = new Outline(this, this);
+        proxies = new Proxies(outline, Runnable::run, most);
+        NameLookups nobody = new NameLookups(
+                name -> {
+                    throw new UnknownHostException(name);
+                },
+                () -> nanos);
+        parts = new XdsParts(
+                "n1",
+                new Resources(this, this, new HostAddresses(nobody, place -> {}), outline),
+                proxies,
+                new ProxySecrets(null, Gate.open()),
+                new Refusals(),
+                this,
+                Gate.open(),
+                () -> 1,
+                () -> nanos);
+    }
+
+    /** Connects a client, which says nothing yet. */
+    WholeStream connect(AnswersTaken<DiscoveryResponse> call) {
+        WholeStream stream = new WholeStream(Caller.anonymous("", AdsService.XDS), call, parts, Runnable::run);
+        stream.start();
+        return stream;
+    }
+
+    /** Connects a client that follows the endpoints of services. */
+    WholeStream connect(AnswersTaken<DiscoveryResponse> call, String... names) {
+        WholeStream stream = connect(call);
+        stream.onNext(DiscoveryRequest.newBuilder()
+                .setNode(ScriptedClient.node("test"))
+                .setTypeUrl(ResourceKind.ENDPOINTS.url())
+                .addAllResourceNames(List.of(names))
+                .build());
+        return stream;
+    }
+
+    /** Moves the one instance of a service to another port. */
+    void change(String service, int port) {
+        InstanceState instance = InstanceState.newBuilder()
+                .setStatus(HealthStatus.HEALTH_STATUS_PASSING)
+                .setInstance(Instance.newBuilder()
+                        .setAddress("10.0.0.1")
+                        .addPorts(Port.newBuilder().setNumber(port)))
+                .build();
+        revision++;
+        services.put(
+                service,
+                new KnownService(
+                        service,
+                        revision,
+                        ServicePolicy.getDefaultInstance(),
+                        30,
+                        false,
+                        List.of(instance),
+                        List.of(instance)));
+        proxies.changed(NAMESPACE, Set.of(service));
+    }
+
+    void pass(Duration time) {
+        nanos += time.toNanos();
+    }
+
+    /** Whether anything is kept for who follows a service. */
+    boolean isFollowed(String service) {
+        return proxies.isFollowed(new Place(NAMESPACE, service));
+    }
+
+    @Override
+    public long reached() {
+        return revision;
+    }
+
+    @Override
+    public CompletableFuture<Long> atLeast(long wanted) {
+        return CompletableFuture.completedFuture(revision);
+    }
+
+    @Override
+    public @Nullable KnownService service(String namespace, String name) {
+        return services.get(name);
+    }
+
+    @Override
+    public NavigableSet<String> names(String namespace) {
+        return services.navigableKeySet();
+    }
+
+    @Override
+    public Set<String> namespaces() {
+        return Set.of(NAMESPACE);
+    }
+
+    @Override
+    public void follow(Changes changes) {}
+
+    @Override
+    public @Nullable TrafficVersion policy(String namespace, String service) {
+        return null;
+    }
+
+    @Override
+    public NavigableMap<String, TrafficVersion> policies(String namespace) {
+        return new TreeMap<>();
+    }
+
+    @Override
+    public Map<String, GrayPolicy> grays(String namespace) {
+        return Map.of();
+    }
+
+    @Override
+    public void listen(Listener listener) {}
+}

@@ -1,0 +1,175 @@
+package dev.store.server.compat.xds;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.TypeRegistry;
+import com.google.protobuf.util.JsonFormat;
+import dev.store.api.v1.ListXdsClientsRequest;
+import dev.store.api.v1.XdsBootstrapRequest;
+import dev.store.api.v1.XdsClient;
+import dev.store.api.v1.XdsClientType;
+import dev.store.api.v1.XdsDumpRequest;
+import dev.store.api.v1.XdsGrpc;
+import dev.store.raft.ReplicaInfo.MemberAddress;
+import dev.store.server.testing.OneNode;
+import dev.store.server.testing.TestCluster;
+import dev.store.server.compat.xds.v3.DiscoveryResponse;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class XdsServiceTest extends OneNode {
+    private XdsGrpc.XdsBlockingStub xds() {
+        return XdsGrpc.newBlockingStub(node().channel());
+    }
+
+    private List<XdsClient> refused() {
+        return xds().listClients(
+                        ListXdsClientsRequest.newBuilder().setRefused(true).build())
+                .getClientsList();
+    }
+
+    @Test
+    void whatAClientRefusesIsShownWithTheReasonUntilItTakesOverTheNext() throws Exception {
+        var client = ScriptedClient.whole(node().channel());
+        client.send(ScriptedClient.ask(ResourceKind.CLUSTER, "a"));
+        DiscoveryResponse first = client.next();
+        client.send(ScriptedClient.refuse(first, "no such policy", "a"));
+
+        TestCluster.await("the refusal is known", () -> refused().size() == 1);
+        assertThat(refused().get(0).getNode()).isEqualTo("test");
+        assertThat(refused().get(0).getKinds(0).getRefusal()).isEqualTo("no such policy");
+
+        client.send(ScriptedClient.refuse(first, "again", "a", "b"));
+        client.send(ScriptedClient.acknowledge(client.next(), "a", "b"));
+        TestCluster.await("nothing is refused", () -> refused().isEmpty());
+        client.leave();
+        TestCluster.await("the client has gone", () -> xds().listClients(ListXdsClientsRequest.getDefaultInstance())
+                .getClientsList()
+                .isEmpty());
+    }
+
+    @Test
+    void whatAClientWasSentIsShownAsJson() throws Exception {
+        var client = ScriptedClient.whole(node().channel());
+        client.send(ScriptedClient.ask(ResourceKind.LISTENER, "shown"));
+        var unused = client.next();
+
+        var dump = xds().dump(XdsDumpRequest.newBuilder().setNode("test").build());
+
+        assertThat(dump.getResourcesList()).singleElement().satisfies(resource -> {
+            assertThat(resource.getKind()).isEqualTo("listeners");
+            assertThat(resource.getJson()).contains("\"name\":\"shown\"", "route_config_name", "Router");
+        });
+        client.leave();
+    }
+
+    @Test
+    void theFileForEnvoyIsOneByEnvoysOwnMessages() throws Exception {
+        String file = xds().bootstrap(XdsBootstrapRequest.newBuilder()
+                        .setType(XdsClientType.XDS_CLIENT_TYPE_ENVOY)
+                        .setNode("edge-1")
+                        .setZone("a")
+                        .setCaFile("/etc/ca.pem")
+                        .setCertFile("/etc/own.pem")
+                        .addServices("payments")
+                        .build())
+                .getText();
+
+        Message.Builder bootstrap = io.envoyproxy.envoy.config.bootstrap.v3.Bootstrap.newBuilder();
+        JsonFormat.parser()
+                .usingTypeRegistry(TypeRegistry.newBuilder()
+                        .add(io.envoyproxy.envoy.extensions.upstreams.http.v3.HttpProtocolOptions.getDescriptor())
+                        .add(io.envoyproxy.envoy.extensions.transport_sockets.tls.v3.UpstreamTlsContext.getDescriptor())
+                        .build())
+                .merge(file, bootstrap);
+
+        assertThat(EnvoyRules.broken(bootstrap.build())).isEmpty();
+        assertThat(file)
+                .contains(
+                        "\"id\" : \"edge-1\"",
+                        "/etc/own.pem",
+                        "match_typed_subject_alt_names",
+                        "IP_ADDRESS",
+                        "re2.max_program_size");
+    }
+
+    private String bootstrap(XdsBootstrapRequest.Builder request) {
+        return xds().bootstrap(request.setNode("shop-1").build()).getText();
+    }
+
+    @Test
+    void anApplicationIsToldOfItsCertificateAndByWhichNameItListens() {
+        assertThat(bootstrap(XdsBootstrapRequest.newBuilder()
+                        .setType(XdsClientType.XDS_CLIENT_TYPE_GRPC)
+                        .setAppCaFile("/ca.pem")
+                        .setAppCertFile("/own.pem")
+                        .setServes("shop")))
+                .contains(
+                        "\"certified\" : true",
+                        "\"plugin_name\" : \"file_watcher\"",
+                        "\"private_key_file\" : \"/own.pem\"",
+                        "\"refresh_interval\" : \"60s\"",
+                        "\"server:default/shop/%s\"");
+    }
+
+    @Test
+    void aCertificateWithoutAuthoritiesOrForEnvoyIsRefused() {
+        XdsBootstrapRequest.Builder grpc = XdsBootstrapRequest.newBuilder().setType(XdsClientType.XDS_CLIENT_TYPE_GRPC);
+
+        assertThatThrownBy(() -> bootstrap(grpc.clone().setAppCertFile("/own.pem")))
+                .hasMessageContaining("app_ca_file: \"\"");
+        assertThatThrownBy(() -> bootstrap(grpc.clone().setServes("a/b/c"))).hasMessageContaining("serves: \"a/b/c\"");
+        assertThatThrownBy(() -> bootstrap(grpc.clone().setRefreshMs(1))).hasMessageContaining("refresh_ms: 1");
+        assertThatThrownBy(() -> bootstrap(XdsBootstrapRequest.newBuilder()
+                        .setType(XdsClientType.XDS_CLIENT_TYPE_ENVOY)
+                        .setAppCaFile("/ca.pem")))
+                .hasMessageContaining("tls.proxy-certificates");
+    }
+
+    @Test
+    void aProxyCannotListenAtAName() {
+        assertThatThrownBy(() -> bootstrap(XdsBootstrapRequest.newBuilder()
+                        .setType(XdsClientType.XDS_CLIENT_TYPE_ENVOY)
+                        .setListen("localhost:80")))
+                .hasMessageContaining("listen: \"localhost:80\" (expected: an IP address");
+    }
+
+    @Test
+    void applicationsOfDifferentNamesBeginWithDifferentMembers() {
+        List<MemberAddress> members = List.of(
+                new MemberAddress(1, "n1", "127.0.0.1:1", "127.0.0.1:1", false),
+                new MemberAddress(2, "n2", "127.0.0.1:2", "127.0.0.1:2", false));
+
+        assertThat(List.of("shop-1", "shop-2"))
+                .map(node -> XdsBootstrapRequest.newBuilder()
+                        .setType(XdsClientType.XDS_CLIENT_TYPE_GRPC)
+                        .setNode(node)
+                        .build())
+                .map(request -> new Bootstrap(request, "default", members).text())
+                .map(file -> file.indexOf("127.0.0.1:1") < file.indexOf("127.0.0.1:2"))
+                .containsExactlyInAnyOrder(true, false);
+    }
+
+    @Test
+    void membersAreAlsoListedAsOneTargetSoThatARunningClientFailsOver() {
+        XdsBootstrapRequest.Builder request = XdsBootstrapRequest.newBuilder()
+                .setType(XdsClientType.XDS_CLIENT_TYPE_GRPC)
+                .addEndpoints("127.0.0.1:1")
+                .addEndpoints("127.0.0.1:2");
+
+        assertThat(bootstrap(request.clone()))
+                .containsSubsequence("\"ipv4:127.0.0.1:1,127.0.0.1:2\"", "\"127.0.0.1:1\"", "\"127.0.0.1:2\"");
+        assertThat(bootstrap(request.clone().setSeparateMembers(true))).doesNotContain("ipv4:");
+        assertThat(bootstrap(request.clone().setCaFile("/ca.pem"))).doesNotContain("ipv4:");
+    }
+
+    @Test
+    void aFileForNobodyIsRefused() {
+        assertThatThrownBy(() -> {
+                    var unused = xds().bootstrap(XdsBootstrapRequest.getDefaultInstance());
+                })
+                .hasMessageContaining("node");
+    }
+}

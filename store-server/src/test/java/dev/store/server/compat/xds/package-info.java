@@ -1,0 +1,4 @@
+@NullMarked
+package dev.store.server.compat.xds;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.store.server.consul;
-
-import org.jspecify.annotations.NullMarked;

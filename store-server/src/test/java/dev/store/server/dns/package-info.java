@@ -1,4 +1,0 @@
-@NullMarked
-package dev.store.server.dns;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.store.server.etcd;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.store.server.eureka;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.store.server.spring;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.store.server.xds;
-
-import org.jspecify.annotations.NullMarked;
