@@ -62,7 +62,7 @@
     <allow pkg="dev\.store\.server\.(settings|tls|edge|records|accounts|quotas|gray|springfiles|steering|member|peer|watch|snapshots|http|metrics|face)" regex="true"/>
     <!-- Of tests only. -->
     <allow pkg="dev.store.server.testing"/>
-    <allow class="dev.store.server.training.FreePorts"/>
+    <allow class="dev.store.server.process.training.FreePorts"/>
     <disallow pkg="dev.store.server"/>
     <allow pkg="dev.store.raft"/>
     <allow pkg="dev.store.api"/>

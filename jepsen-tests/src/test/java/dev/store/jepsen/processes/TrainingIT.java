@@ -26,7 +26,7 @@ class TrainingIT {
 
         try (ForeignCommand training = new ForeignCommand(java, folder, Map.of("STORE_NODE_DATA", data.toString()))) {
             assertThat(training.run(
-                                    "dev.store.server.training.Training",
+                                    "dev.store.server.process.training.Training",
                                     folder.resolve("training").toString())
                             .output())
                     .contains("trained");

@@ -1,4 +1,4 @@
-package dev.store.server.training;
+package dev.store.server.process.training;
 
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,4 +1,4 @@
-package dev.store.server.training;
+package dev.store.server.process.training;
 
 import dev.store.api.v1.MemberRole;
 import dev.store.server.ServerMain;
