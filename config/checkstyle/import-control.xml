@@ -135,7 +135,7 @@
       <disallow pkg="dev.store.server"/>
       <disallow pkg="dev.store.raft"/>
       <!-- The exception: these look up what a caller with narrow permissions cannot read through a call. -->
-      <file name="(Backend|Permissions|ConsulFace|LocalMember|SessionMonitor|SessionInvalidator)" regex="true">
+      <file name="(Backend|Permissions|ConsulModule|LocalMember|SessionMonitor|SessionInvalidator)" regex="true">
         <allow pkg="dev.store.server.core.records"/>
         <allow pkg="dev.store.raft"/>
       </file>

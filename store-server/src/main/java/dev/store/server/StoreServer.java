@@ -18,7 +18,7 @@ import dev.store.server.core.grpc.ReadPool;
 import dev.store.server.core.grpc.Reads;
 import dev.store.server.core.grpc.Reflection;
 import dev.store.server.core.module.Core;
-import dev.store.server.core.module.Face;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.health.HealthMonitor;
 import dev.store.server.core.health.Probes;
@@ -65,7 +65,7 @@ public final class StoreServer implements AutoCloseable {
     private final GrpcMembers members;
     private final Replica replica;
     private final RecordFeed feed;
-    private final List<Face> faces;
+    private final List<ServerModule> faces;
     private final ReadPool reads;
     private final HealthMonitor health;
     private final Server port;
@@ -80,7 +80,7 @@ public final class StoreServer implements AutoCloseable {
             GrpcMembers members,
             Replica replica,
             RecordFeed feed,
-            List<Face> faces)
+            List<ServerModule> faces)
             throws IOException {
         this.settings = settings;
         this.threads = threads;
@@ -108,7 +108,7 @@ public final class StoreServer implements AutoCloseable {
         routes.add(metrics(core, grpc, tls)).add(new ScrapeTargets());
         tracing = new NodeTracing(settings);
         tracing.follow(grpc, routes, replica);
-        for (Face face : faces) {
+        for (ServerModule face : faces) {
             face.open(core, new Ports(grpc, routes));
         }
         MemberService memberService = new MemberService(replica.localCalls(), core.figures()::complete);
@@ -172,12 +172,12 @@ public final class StoreServer implements AutoCloseable {
      * @param more faces beside those that every node has
      * @throws IOException if the port cannot be opened
      */
-    public static StoreServer start(ServerSettings settings, FatalHandler fatal, Face... more) throws IOException {
+    public static StoreServer start(ServerSettings settings, FatalHandler fatal, ServerModule... more) throws IOException {
         NodeTls tls = NodeTls.open(
                 settings.tls(), settings.node().name(), settings.access().svidAuthorities());
         NodeThreads threads = new NodeThreads();
-        List<Face> faces =
-                Stream.concat(Faces.of(threads).stream(), Stream.of(more)).toList();
+        List<ServerModule> faces =
+                Stream.concat(BuiltInModules.of(threads).stream(), Stream.of(more)).toList();
         RecordFeed feed = new RecordFeed(
                 faces.stream().flatMap(face -> face.views().stream()).toList(),
                 failure -> fatal.fatal("a view in memory failed", failure));
@@ -198,7 +198,7 @@ public final class StoreServer implements AutoCloseable {
                 replica.close();
             }
             feed.close();
-            faces.forEach(Face::close);
+            faces.forEach(ServerModule::close);
             members.close();
             threads.close();
             throw e;
@@ -241,7 +241,7 @@ public final class StoreServer implements AutoCloseable {
         port.shutdown();
         forwarding.drain();
         replica.watchHub().close();
-        faces.forEach(Face::stop);
+        faces.forEach(ServerModule::stop);
         behind.close();
         http.close();
         try {
@@ -259,7 +259,7 @@ public final class StoreServer implements AutoCloseable {
         threads.stopJobs();
         reads.close();
         feed.close();
-        faces.forEach(Face::close);
+        faces.forEach(ServerModule::close);
         replica.close();
         members.close();
         threads.close();

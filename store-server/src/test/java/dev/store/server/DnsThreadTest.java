@@ -2,7 +2,7 @@ package dev.store.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.server.core.module.Face;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.settings.SettingsLoader;
 import dev.store.server.settings.SettingsSources;
 import dev.store.server.testing.TestCluster;
@@ -39,7 +39,7 @@ class DnsThreadTest {
                 "dns.listen",
                 "127.0.0.1:" + port);
         CompletableFuture<Void> compaction = new CompletableFuture<>();
-        Face busy = (core, ports) -> core.threads().background().execute(compaction::join);
+        ServerModule busy = (core, ports) -> core.threads().background().execute(compaction::join);
         try (StoreServer node = StoreServer.start(
                 SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
                         .settings(),

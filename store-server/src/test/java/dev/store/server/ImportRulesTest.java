@@ -25,18 +25,18 @@ class ImportRulesTest {
             Map.entry("edge", "records.Records"),
             Map.entry("records", "face.Core"),
             Map.entry("member", "records.Records"),
-            Map.entry("watch", "keys.KeysFace"),
-            Map.entry("snapshots", "maintenance.MaintenanceFace"),
-            Map.entry("http", "etcd.EtcdFace"),
-            Map.entry("face", "locks.LockFace"),
-            Map.entry("keys", "maintenance.MaintenanceFace"),
-            Map.entry("maintenance", "keys.KeysFace"),
-            Map.entry("discovery", "configuration.ConfigFace"),
-            Map.entry("configuration", "locks.LockFace"),
-            Map.entry("locks", "discovery.DiscoveryFace"),
-            Map.entry("etcd", "discovery.DiscoveryFace"),
-            Map.entry("etcd.json", "etcd.EtcdFace"),
-            Map.entry("facethatisnew", "etcd.EtcdFace"));
+            Map.entry("watch", "keys.KvModule"),
+            Map.entry("snapshots", "maintenance.MaintenanceModule"),
+            Map.entry("http", "etcd.EtcdModule"),
+            Map.entry("face", "locks.LockModule"),
+            Map.entry("keys", "maintenance.MaintenanceModule"),
+            Map.entry("maintenance", "keys.KvModule"),
+            Map.entry("discovery", "configuration.ConfigModule"),
+            Map.entry("configuration", "locks.LockModule"),
+            Map.entry("locks", "discovery.DiscoveryModule"),
+            Map.entry("etcd", "discovery.DiscoveryModule"),
+            Map.entry("etcd.json", "etcd.EtcdModule"),
+            Map.entry("facethatisnew", "etcd.EtcdModule"));
 
     /** The same for what is allowed, so that the rules are not just strict with everything. */
     private static final Map<String, String> ALLOWED = Map.of(

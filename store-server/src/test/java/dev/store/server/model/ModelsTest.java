@@ -31,8 +31,8 @@ class ModelsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Face.class)
-    void aFaceKeepsWhatItsModelPromises(Face face) throws Exception {
+    @EnumSource(ServerModule.class)
+    void aFaceKeepsWhatItsModelPromises(ServerModule face) throws Exception {
         face.model().play(world, Seeds.orElse(1));
     }
 }

@@ -13,7 +13,7 @@ final class Downgrades {
 
     /** Returns the cluster's version for a cancellation, which has nothing to cancel. Every other action fails. */
     static String answer(DowngradeRequest request) {
-        Version cluster = Version.parse(EtcdFace.CLUSTER_VERSION);
+        Version cluster = Version.parse(EtcdModule.CLUSTER_VERSION);
         return switch (request.getAction()) {
             case CANCEL -> cluster.major + "." + cluster.minor;
             case VALIDATE, ENABLE -> {

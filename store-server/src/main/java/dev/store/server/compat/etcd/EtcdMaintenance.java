@@ -115,8 +115,8 @@ final class EtcdMaintenance implements BindableService {
             long live = status.getStorage().getLiveBytes();
             StatusResponse.Builder answer = StatusResponse.newBuilder()
                     .setHeader(headers.at(info.revision()))
-                    .setVersion(EtcdFace.VERSION)
-                    .setStorageVersion(EtcdFace.CLUSTER_VERSION)
+                    .setVersion(EtcdModule.VERSION)
+                    .setStorageVersion(EtcdModule.CLUSTER_VERSION)
                     .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
                     // Only the disk limits the database.
                     .setDbSizeQuota(size + status.getStorage().getFreeBytes())

@@ -55,7 +55,7 @@ final class SnapshotBlobs extends ServerCallStreamObserver<SnapshotChunk> {
                 .setHeader(header)
                 .setRemainingBytes(Math.max(0, expected - sent))
                 .setBlob(data)
-                .setVersion(EtcdFace.CLUSTER_VERSION)
+                .setVersion(EtcdModule.CLUSTER_VERSION)
                 .build());
     }
 

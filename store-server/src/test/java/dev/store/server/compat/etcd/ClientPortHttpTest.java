@@ -47,7 +47,7 @@ class ClientPortHttpTest extends OneEtcdNode {
     @Test
     void probesOfEtcdAreAnswered() throws Exception {
         assertThat(get(url + "/health").body()).isEqualTo("{\"health\":\"true\"}");
-        assertThat(get(url + "/version").body()).contains("\"etcdserver\":\"" + EtcdFace.VERSION + "\"");
+        assertThat(get(url + "/version").body()).contains("\"etcdserver\":\"" + EtcdModule.VERSION + "\"");
         assertThat(get(url + "/metrics").body()).contains("\netcd_server_has_leader 1\n");
     }
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** How the text of a traffic policy is read, when it is published and when it is loaded from storage. */
 class PolicyDraftTest {
-    private final PolicyRule rule = new PolicyRule(ConfigFace.trees());
+    private final PolicyRule rule = new PolicyRule(ConfigModule.trees());
     private final List<String> notes = new ArrayList<>();
 
     private TrafficPolicy draft(String yaml) {

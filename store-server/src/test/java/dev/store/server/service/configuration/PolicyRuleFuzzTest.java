@@ -37,7 +37,7 @@ class PolicyRuleFuzzTest {
 
     @Test
     void policiesAreRefusedWithAReasonOrUnderstoodByAll() {
-        PolicyRule rule = new PolicyRule(ConfigFace.trees());
+        PolicyRule rule = new PolicyRule(ConfigModule.trees());
         Fuzz.damage(SAMPLES, text -> {
             try {
                 TrafficPolicy policy = rule.readDraft(

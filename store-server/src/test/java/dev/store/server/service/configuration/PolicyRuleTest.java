@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What may be published as a traffic policy, read as all contents are. */
 class PolicyRuleTest {
-    private static final PolicyRule RULE = new PolicyRule(ConfigFace.trees());
+    private static final PolicyRule RULE = new PolicyRule(ConfigModule.trees());
 
     private static TrafficPolicy read(String yaml) {
         return RULE.read("payments", ConfigType.CONFIG_TYPE_YAML, ByteString.copyFromUtf8(yaml));

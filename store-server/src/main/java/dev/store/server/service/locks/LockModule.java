@@ -3,7 +3,7 @@ package dev.store.server.service.locks;
 import dev.store.api.error.StoreException;
 import dev.store.server.core.grpc.LeaseGuard;
 import dev.store.server.core.module.Core;
-import dev.store.server.core.module.Face;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.metrics.Figures;
 import dev.store.server.core.records.RecordView;
@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Locks and coordination. */
-public final class LockFace implements Face {
+public final class LockModule implements ServerModule {
     private final QueueView queues = new QueueView();
     private final GatherView gatherings = new GatherView();
     private volatile @Nullable Open open;

@@ -8,7 +8,7 @@ import dev.store.server.core.grpc.LeaseGuard;
 import dev.store.server.compat.etcd.json.EtcdJson;
 import dev.store.server.compat.etcd.json.EtcdMetrics;
 import dev.store.server.core.module.Core;
-import dev.store.server.core.module.Face;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.metrics.Figures;
 import dev.store.server.core.records.NewestLevel;
@@ -20,7 +20,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** etcd's protocol. */
-public final class EtcdFace implements Face {
+public final class EtcdModule implements ServerModule {
     /** The version of the protocol that is spoken: clients decide by it what they may ask for. */
     public static final String VERSION = "3.7.5";
 

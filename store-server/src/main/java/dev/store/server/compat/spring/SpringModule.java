@@ -1,11 +1,11 @@
 package dev.store.server.compat.spring;
 
 import dev.store.server.core.module.Core;
-import dev.store.server.core.module.Face;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.module.Ports;
 
 /** Spring Cloud Config's HTTP API. */
-public final class SpringFace implements Face {
+public final class SpringModule implements ServerModule {
     @Override
     public void open(Core core, Ports ports) {
         CloudPlatform platform = CloudPlatform.detect(System.getenv());

@@ -4,7 +4,7 @@ import com.google.protobuf.StringValue;
 import dev.store.server.core.grpc.Rule;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.module.Core;
-import dev.store.server.core.module.Face;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.module.Ports;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
@@ -12,7 +12,7 @@ import io.grpc.protobuf.ProtoUtils;
 import java.util.concurrent.CompletableFuture;
 
 /** Answers who asks; a ping that says "wait" is never answered. */
-public final class PingFace implements Face {
+public final class PingModule implements ServerModule {
     public static final MethodDescriptor<StringValue, StringValue> PING = MethodDescriptor.newBuilder(
                     ProtoUtils.marshaller(StringValue.getDefaultInstance()),
                     ProtoUtils.marshaller(StringValue.getDefaultInstance()))

@@ -11,7 +11,7 @@ import java.util.List;
  * One way to see and change the keyspace: services, locks, the protocol of another system. A node has a list of them and treats
  * all alike: it calls the methods below in their order, the two that end something perhaps without the ones before.
  */
-public interface Face {
+public interface ServerModule {
     /** Views in memory that it answers from. They are fed from the first applied change on, before {@link #open}. */
     default List<RecordView> views() {
         return List.of();

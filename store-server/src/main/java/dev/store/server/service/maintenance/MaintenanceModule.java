@@ -1,11 +1,11 @@
 package dev.store.server.service.maintenance;
 
 import dev.store.server.core.module.Core;
-import dev.store.server.core.module.Face;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.module.Ports;
 
 /** The members of the cluster, and what operators ask of one. */
-public final class MaintenanceFace implements Face {
+public final class MaintenanceModule implements ServerModule {
     @Override
     public void open(Core core, Ports ports) {
         MemberSurvey survey = new MemberSurvey(core.replica(), core.members(), core.figures());

@@ -6,11 +6,11 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import org.junit.jupiter.api.Test;
 
-class KeysFaceTest {
+class KeysModuleTest {
     @Test
     void aMemberWithoutAStateHoldsNoLeases() {
-        assertThat(KeysFace.leases(() -> 3).heldBytes()).isPositive();
-        assertThat(KeysFace.leases(() -> {
+        assertThat(KvModule.leases(() -> 3).heldBytes()).isPositive();
+        assertThat(KvModule.leases(() -> {
                             throw new StoreException(ErrorCode.NOT_READY, "this member is starting");
                         })
                         .heldBytes())

@@ -5,7 +5,7 @@ import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.server.core.grpc.NameLookups;
 import dev.store.server.core.grpc.NodeThreads;
 import dev.store.server.core.module.Core;
-import dev.store.server.core.module.Face;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.metrics.Figures;
 import dev.store.server.core.records.KnownServices;
@@ -18,13 +18,13 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /** Services and their instances. */
-public final class DiscoveryFace implements Face {
+public final class DiscoveryModule implements ServerModule {
     private final ServiceWatches watches;
     private final ServiceView view;
     private final NameLookups names = new NameLookups(InetAddress::getAllByName, System::nanoTime);
 
     /** @param executor runs the turns of watches */
-    public DiscoveryFace(Executor executor) {
+    public DiscoveryModule(Executor executor) {
         watches = new ServiceWatches(executor);
         view = new ServiceView(watches);
     }

@@ -1,14 +1,14 @@
 package dev.store.server.service.audit;
 
 import dev.store.server.core.module.Core;
-import dev.store.server.core.module.Face;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.module.Ports;
 import dev.store.server.settings.AuditSettings;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Opens the audit log if {@code audit.file} is set, and connects it to the authorizer. */
-public final class AuditFace implements Face {
+public final class AuditModule implements ServerModule {
     private volatile @Nullable AuditLog log;
 
     @Override

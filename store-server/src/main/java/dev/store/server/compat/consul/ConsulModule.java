@@ -2,15 +2,15 @@ package dev.store.server.compat.consul;
 
 import dev.store.raft.access.ConsulKeys;
 import dev.store.server.core.module.Core;
-import dev.store.server.core.module.Face;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.records.KnownServices;
 
 /** Consul's HTTP API. */
-public final class ConsulFace implements Face {
+public final class ConsulModule implements ServerModule {
     private final KnownServices services;
 
-    public ConsulFace(KnownServices services) {
+    public ConsulModule(KnownServices services) {
         this.services = services;
     }
 

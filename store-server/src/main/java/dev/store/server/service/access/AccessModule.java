@@ -1,7 +1,7 @@
 package dev.store.server.service.access;
 
 import dev.store.server.core.module.Core;
-import dev.store.server.core.module.Face;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.module.Ports;
 import java.time.Duration;
 import java.util.List;
@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The access service, identity providers and access recovery of a node. */
-public final class AccessFace implements Face {
+public final class AccessModule implements ServerModule {
     private static final Duration LOOK_AT_KEYS = Duration.ofSeconds(10);
 
     private static final Duration LOOK_AT_MODE = Duration.ofSeconds(1);

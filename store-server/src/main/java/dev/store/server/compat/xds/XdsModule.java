@@ -4,7 +4,7 @@ import dev.store.api.error.StoreException;
 import dev.store.raft.access.AccessTable;
 import dev.store.server.core.grpc.NameLookups;
 import dev.store.server.core.module.Core;
-import dev.store.server.core.module.Face;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.metrics.Figures;
 import dev.store.server.core.records.KnownServices;
@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** The control plane of proxies and gRPC applications. */
-public final class XdsFace implements Face {
+public final class XdsModule implements ServerModule {
     private static final Duration LOOK_UP_AGAIN = Duration.ofSeconds(30);
     private static final Duration LOOK_AT_RIGHTS = Duration.ofMillis(500);
 
@@ -33,7 +33,7 @@ public final class XdsFace implements Face {
     private volatile @Nullable HandedCertificates certificates;
 
     /** @param executor runs the turns of clients' streams */
-    public XdsFace(KnownServices services, TrafficPolicies policies, Executor executor) {
+    public XdsModule(KnownServices services, TrafficPolicies policies, Executor executor) {
         this.services = services;
         this.policies = policies;
         outline = new Outline(services, policies);

@@ -3,7 +3,7 @@ package dev.store.server.service.configuration;
 import dev.store.api.error.StoreException;
 import dev.store.server.core.grpc.Headers;
 import dev.store.server.core.module.Core;
-import dev.store.server.core.module.Face;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.metrics.Figures;
 import dev.store.server.core.records.ContentRule;
@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** The configuration entries of applications. */
-public final class ConfigFace implements Face {
+public final class ConfigModule implements ServerModule {
     /** How long another member may take to tell its receipts. */
     private static final Duration SURVEY = Duration.ofSeconds(2);
 
@@ -23,7 +23,7 @@ public final class ConfigFace implements Face {
     private final List<ContentRule> rules;
 
     /** @param rules what the contents of some groups must say */
-    public ConfigFace(List<ContentRule> rules) {
+    public ConfigModule(List<ContentRule> rules) {
         this.rules = List.copyOf(rules);
     }
 

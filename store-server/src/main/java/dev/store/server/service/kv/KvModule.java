@@ -6,7 +6,7 @@ import dev.store.raft.Replica;
 import dev.store.server.core.grpc.LeaseGuard;
 import dev.store.server.core.grpc.MemoryUse;
 import dev.store.server.core.module.Core;
-import dev.store.server.core.module.Face;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.module.Ports;
 import dev.store.server.settings.LimitsSettings;
 import dev.store.server.core.watch.WatchLimits;
@@ -15,7 +15,7 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Keys, with leases and watches. */
-public final class KeysFace implements Face {
+public final class KvModule implements ServerModule {
     /** What a leader needs of the heap for one. */
     private static final long LEASE_BYTES = 400;
 

@@ -9,7 +9,7 @@ import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.MaintenanceGrpc;
 import dev.store.api.v1.MemoryShare;
 import dev.store.api.v1.StatusRequest;
-import dev.store.server.ping.PingFace;
+import dev.store.server.ping.PingModule;
 import dev.store.server.settings.SettingsLoader;
 import dev.store.server.settings.SettingsSources;
 import dev.store.server.testing.TestCluster;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a face gets that says nothing but what it answers. */
 @Timeout(60)
-class FaceTest {
+class ModuleTest {
     private StoreServer node;
     private ManagedChannel channel;
     private boolean closed;
@@ -51,7 +51,7 @@ class FaceTest {
                 SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
                         .settings(),
                 (reason, cause) -> {},
-                new PingFace());
+                new PingModule());
         channel = NettyChannelBuilder.forAddress("127.0.0.1", node.clientPort())
                 .usePlaintext()
                 .build();
@@ -67,7 +67,7 @@ class FaceTest {
     }
 
     private String ping(String text) {
-        return ClientCalls.blockingUnaryCall(channel, PingFace.PING, CallOptions.DEFAULT, StringValue.of(text))
+        return ClientCalls.blockingUnaryCall(channel, PingModule.PING, CallOptions.DEFAULT, StringValue.of(text))
                 .getValue();
     }
 
@@ -103,7 +103,7 @@ class FaceTest {
     @Test
     void itsCallsAreCountedAndEndWithTheNode() {
         var waiting = ClientCalls.futureUnaryCall(
-                channel.newCall(PingFace.PING, CallOptions.DEFAULT), StringValue.of("wait"));
+                channel.newCall(PingModule.PING, CallOptions.DEFAULT), StringValue.of("wait"));
         TestCluster.await("the waiting call to be counted", () -> openCallBytes() > 0);
 
         node.close();

@@ -1,15 +1,15 @@
 package dev.store.server.compat.eureka;
 
 import dev.store.server.core.module.Core;
-import dev.store.server.core.module.Face;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.records.KnownServices;
 
 /** Eureka's REST interface. */
-public final class EurekaFace implements Face {
+public final class EurekaModule implements ServerModule {
     private final KnownServices services;
 
-    public EurekaFace(KnownServices services) {
+    public EurekaModule(KnownServices services) {
         this.services = services;
     }
 

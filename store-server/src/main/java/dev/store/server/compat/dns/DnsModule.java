@@ -2,7 +2,7 @@ package dev.store.server.compat.dns;
 
 import dev.store.raft.NamedThreads;
 import dev.store.server.core.module.Core;
-import dev.store.server.core.module.Face;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.metrics.Figures;
 import dev.store.server.core.records.KnownServices;
@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The DNS port of a node. One that somebody chose opens, or the node does not start. */
-public final class DnsFace implements Face {
-    private static final Logger LOG = LoggerFactory.getLogger(DnsFace.class);
+public final class DnsModule implements ServerModule {
+    private static final Logger LOG = LoggerFactory.getLogger(DnsModule.class);
 
     private final KnownServices services;
     private final QueryFigures figures = new QueryFigures();
@@ -29,7 +29,7 @@ public final class DnsFace implements Face {
 
     private volatile @Nullable DnsPort port;
 
-    public DnsFace(KnownServices services) {
+    public DnsModule(KnownServices services) {
         this.services = services;
     }
 

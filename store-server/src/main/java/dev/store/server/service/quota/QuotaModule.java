@@ -1,14 +1,14 @@
 package dev.store.server.service.quota;
 
 import dev.store.server.core.module.Core;
-import dev.store.server.core.module.Face;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.quota.QuotaView;
 import dev.store.server.core.records.RecordView;
 import java.util.List;
 
 /** How much namespaces may have. */
-public final class TenantFace implements Face {
+public final class QuotaModule implements ServerModule {
     private final QuotaView view = new QuotaView();
 
     @Override

@@ -2,7 +2,7 @@ package dev.store.server.service.traffic;
 
 import dev.store.api.error.StoreException;
 import dev.store.server.core.module.Core;
-import dev.store.server.core.module.Face;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.metrics.Figures;
 import dev.store.server.core.records.KnownServices;
@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /** Where calls of services go, and what happens to them on the way. */
-public final class TrafficFace implements Face {
+public final class TrafficModule implements ServerModule {
     private final PolicyRule rule;
     private final PolicyView policies;
     private final KnownServices services;
@@ -27,7 +27,7 @@ public final class TrafficFace implements Face {
      * @param services where calls can go
      * @param executor runs the turns of watches
      */
-    public TrafficFace(PolicyRule rule, PolicyView policies, KnownServices services, Executor executor) {
+    public TrafficModule(PolicyRule rule, PolicyView policies, KnownServices services, Executor executor) {
         this.rule = rule;
         this.policies = policies;
         this.services = services;
