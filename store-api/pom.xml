@@ -15,7 +15,7 @@
   <description>The public contract: the protocol and the Java client built on it</description>
 
   <properties>
-    <!-- The oldest versions that applications may use; see docs/compatibility.md. The dependencies below are the
+    <!-- The oldest versions that applications may use; see docs/reference/versions.md. The dependencies below are the
          current ones, which an application gets unless it pins others. -->
     <protobuf.oldest.version>3.25.0</protobuf.oldest.version>
     <grpc.oldest.version>1.60.0</grpc.oldest.version>

@@ -1,4 +1,4 @@
-# Monitors a cluster with TLS and access control. docs/monitoring.md shows how to create ca.pem and prometheus.token.
+# Monitors a cluster with TLS and access control. docs/operations/monitoring.md shows how to create ca.pem and prometheus.token.
 global:
   scrape_interval: 15s
 rule_files:

@@ -9,7 +9,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code bench summary}: the table of docs/performance.md. */
+/** {@code bench summary}: the table of docs/internals/performance.md. */
 @Command(
         name = "summary",
         mixinStandardHelpOptions = true,

@@ -2,7 +2,7 @@ package dev.store.api;
 
 import java.time.Duration;
 
-/** Every limit of the public interface, in one place; docs/limits.md says the same to people. */
+/** Every limit of the public interface, in one place; docs/reference/limits.md says the same to people. */
 public final class Limits {
     /** Longest key, in bytes. */
     public static final int KEY_BYTES = 4 * 1024;

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the client against a node with each combination of library versions that docs/compatibility.md lists as tested. */
+/** Runs the client against a node with each combination of library versions that docs/reference/versions.md lists as tested. */
 @StoreTest
 class LibraryVersionsIT {
     @TempDir

@@ -61,7 +61,7 @@ class RestoreCommandTest {
         }
     }
 
-    /** Follows docs/operations.md with the settings file of docs/settings.md. */
+    /** Follows docs/operations/cluster.md with the settings file of docs/reference/settings.md. */
     @Test
     void aClusterWithoutWritesIsRestoredOntoANewVolumeWithTheDocumentedSettings() throws IOException {
         Path file = folder.resolve("backup.store");
@@ -113,7 +113,7 @@ class RestoreCommandTest {
     }
 
     private static String documentedSettingsWithoutMembers() throws IOException {
-        String page = Files.readString(Path.of("../docs/settings.md"));
+        String page = Files.readString(Path.of("../docs/reference/settings.md"));
         int start = page.indexOf("node:", page.indexOf("```yaml"));
         return page.substring(start, page.indexOf("  members:", start));
     }

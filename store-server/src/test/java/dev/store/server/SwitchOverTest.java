@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rights are turned on while a cluster serves, as docs/security.md says it. */
+/** Rights are turned on while a cluster serves, as docs/operations/security.md says it. */
 @Timeout(120)
 class SwitchOverTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);

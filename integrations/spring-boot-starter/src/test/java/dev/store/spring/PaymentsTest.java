@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 
-// The example of docs/testing.md.
+// The example of docs/guides/testing.md.
 @SpringBootTest
 @AutoConfigureStore(config = @ConfigEntry(name = "spring/payments.yml", content = "limits.max: 250"))
 class PaymentsTest {

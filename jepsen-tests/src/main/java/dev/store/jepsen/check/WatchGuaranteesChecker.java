@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 
 /**
  * Holds what one watcher saw against the timeline, guarantee by guarantee; the names and the wording are those of
- * docs/guarantees.md.
+ * docs/reference/guarantees.md.
  */
 public final class WatchGuaranteesChecker {
     private static final String ORDERED =

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A watcher that writes down what it sees. When its stream ends it goes on at another node from the last revision seen
- * + 1, as docs/guarantees.md says that anybody may. Safe for use by many threads.
+ * + 1, as docs/reference/guarantees.md says that anybody may. Safe for use by many threads.
  */
 public final class WatchProcess implements AutoCloseable {
     private static final int PROGRESS_MS = 200;

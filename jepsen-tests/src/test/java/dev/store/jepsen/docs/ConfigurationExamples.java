@@ -8,7 +8,7 @@ import dev.store.api.configuration.LiveConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** The example of docs/configuration.md: its Java block is a part of this file. */
+/** The example of docs/guides/configuration.md: its Java block is a part of this file. */
 final class ConfigurationExamples {
     private ConfigurationExamples() {}
 

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ErrorsDocTest {
-    private final Map<String, List<String>> rows = MarkdownTable.rows("docs/errors.md", "code");
+    private final Map<String, List<String>> rows = MarkdownTable.rows("docs/reference/errors.md", "code");
 
     @Test
     void everyCodeIsDescribedAndNoOther() {

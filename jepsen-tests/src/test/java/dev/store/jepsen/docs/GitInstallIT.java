@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Installs Store from a git URL with the commands of docs/install.md, and uses it after the sources are gone. */
+/** Installs Store from a git URL with the commands of docs/operations/install.md, and uses it after the sources are gone. */
 @Timeout(1_200)
 class GitInstallIT {
     @TempDir

@@ -19,7 +19,7 @@ class GuaranteesDocTest {
     @Test
     void everyTestThatTheDocumentsNameExists() throws IOException {
         int named = 0;
-        for (String document : List.of("docs/guarantees.md", "ARCHITECTURE.md")) {
+        for (String document : List.of("docs/reference/guarantees.md", "ARCHITECTURE.md")) {
             Matcher matcher = NAMED.matcher(String.join("\n", MarkdownTable.lines(document)));
             while (matcher.find()) {
                 named++;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows docs/install.md with the tarball, outside the checkout and as an ordinary user. The servers are directories, at
+ * Follows docs/operations/install.md with the tarball, outside the checkout and as an ordinary user. The servers are directories, at
  * 127.0.0.11 to 127.0.0.13. Only what needs root or a network is replaced: useradd, systemctl, scp and the user "store".
  */
 @Timeout(1_200)

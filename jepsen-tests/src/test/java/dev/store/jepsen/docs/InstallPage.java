@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The blocks of docs/install.md. The comment above a block names the test that runs it, and where. */
+/** The blocks of docs/operations/install.md. The comment above a block names the test that runs it, and where. */
 final class InstallPage {
     static final String BUILD = "GitInstallIT runs it on the workstation";
     static final String WORKSTATION = "InstallIT runs it on the workstation";
@@ -26,7 +26,7 @@ final class InstallPage {
     private InstallPage() {}
 
     static List<Snippet> blocks() {
-        return Snippet.of("docs/install.md");
+        return Snippet.of("docs/operations/install.md");
     }
 
     static String marker(Snippet block) {

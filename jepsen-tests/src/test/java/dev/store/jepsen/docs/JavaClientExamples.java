@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The examples of the README and of docs/java-client.md: each Java block there is a part of this file. */
+/** The examples of the README and of docs/guides/java-client.md: each Java block there is a part of this file. */
 final class JavaClientExamples {
     private JavaClientExamples() {}
 

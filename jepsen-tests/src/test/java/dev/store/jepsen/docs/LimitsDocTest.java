@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class LimitsDocTest {
     private static final Pattern CODE = Pattern.compile("`([A-Z_]+)`");
 
-    private final Map<String, List<String>> rows = MarkdownTable.rows("docs/limits.md", "constant");
+    private final Map<String, List<String>> rows = MarkdownTable.rows("docs/reference/limits.md", "constant");
 
     @Test
     void everyLimitIsDescribedWithItsValueAndNoOther() throws Exception {

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** The example of docs/locks.md: its Java block is a part of this file. */
+/** The example of docs/guides/locks.md: its Java block is a part of this file. */
 final class LockExamples {
     private LockExamples() {}
 

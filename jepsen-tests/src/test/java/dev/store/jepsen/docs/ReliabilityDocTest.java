@@ -8,7 +8,7 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 class ReliabilityDocTest {
-    private static final String DOCUMENT = "docs/reliability.md";
+    private static final String DOCUMENT = "docs/internals/reliability.md";
 
     @Test
     void theDocumentNamesEveryWorkload() {

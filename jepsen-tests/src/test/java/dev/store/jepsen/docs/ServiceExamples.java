@@ -20,7 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The examples of docs/services.md: each Java block there is a part of this file. */
+/** The examples of docs/guides/services.md: each Java block there is a part of this file. */
 final class ServiceExamples {
     private ServiceExamples() {}
 

@@ -66,7 +66,7 @@ class SnippetsDocTest {
                         snippet.squeezed().replace(version.group(), "").split("</?dependencies>|(?<=</dependency>)"))
                 .as("%s", snippet)
                 .allSatisfy(part -> assertThat(expected).contains(part)));
-        assertThat(MarkdownTable.lines("docs/java-client.md"))
+        assertThat(MarkdownTable.lines("docs/guides/java-client.md"))
                 .anyMatch(line -> line.contains("\"dev.store:store-bom:" + version.group(1) + "\""));
     }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What docs/tls.md says of a running cluster that is encrypted. */
+/** What docs/operations/tls.md says of a running cluster that is encrypted. */
 @Timeout(1_800)
 class EncryptionIT {
     @TempDir

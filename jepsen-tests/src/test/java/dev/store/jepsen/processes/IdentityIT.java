@@ -64,7 +64,7 @@ class IdentityIT {
         }
     }
 
-    /** The disk is lost, and replaced as docs/operations.md says, by somebody whose list begins with the new node. */
+    /** The disk is lost, and replaced as docs/operations/cluster.md says, by somebody whose list begins with the new node. */
     private Path replaceDisk(Cluster cluster, Node node) throws IOException {
         node.kill();
         Path old = node.data().resolveSibling("old-disk");

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A real kube-apiserver on three members with TLS, access control and the launcher's default heap, set up as docs/etcd.md says. Each test
+ * A real kube-apiserver on three members with TLS, access control and the launcher's default heap, set up as docs/compatibility/etcd.md says. Each test
  * passes on its own. They are ordered so that the leader is killed when the cluster holds the most data.
  */
 @Tag("long")
@@ -289,9 +289,9 @@ class KubernetesIT {
         return result.output();
     }
 
-    /** The block of docs/etcd.md that starts with a text. */
+    /** The block of docs/compatibility/etcd.md that starts with a text. */
     private static String documented(String start) throws IOException {
-        String page = Files.readString(Path.of("../docs/etcd.md"));
+        String page = Files.readString(Path.of("../docs/compatibility/etcd.md"));
         assertThat(page).contains("```\n" + start);
         int from = page.indexOf("```\n" + start) + "```\n".length();
         return page.substring(from, page.indexOf("```", from));

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
  *
  * <p>System properties make it a trial at real size: {@code store.state-keys} entries whose values have {@code
  * store.state-bytes} together, prepared once as {@code bin/jepsen prepare} does, on nodes with the settings and the memory that
- * users get. {@code store.steps} names the steps, so that each can be tried by itself: see docs/reliability.md.
+ * users get. {@code store.steps} names the steps, so that each can be tried by itself: see docs/internals/reliability.md.
  */
 @Tag("long")
 @Timeout(3_600)

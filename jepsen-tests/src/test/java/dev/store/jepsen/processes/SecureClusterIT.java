@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The first five minutes with a secured cluster, as docs/security.md describes them. */
+/** The first five minutes with a secured cluster, as docs/operations/security.md describes them. */
 @Timeout(600)
 class SecureClusterIT {
     @TempDir

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Follows docs/monitoring.md to let a real Prometheus, with the shipped configuration, scrape a secured cluster. */
+/** Follows docs/operations/monitoring.md to let a real Prometheus, with the shipped configuration, scrape a secured cluster. */
 final class SecuredScrape {
     private static final Path HOME = Distribution.find().home();
     private static final String BLOCK_START = "```\nstore role add prometheus";
@@ -53,7 +53,7 @@ final class SecuredScrape {
     }
 
     private static String documentedCommands() throws IOException {
-        String page = Files.readString(HOME.resolve("docs/monitoring.md"));
+        String page = Files.readString(HOME.resolve("docs/operations/monitoring.md"));
         assertThat(page).contains(BLOCK_START);
         int from = page.indexOf(BLOCK_START) + "```\n".length();
         return page.substring(from, page.indexOf("```", from));

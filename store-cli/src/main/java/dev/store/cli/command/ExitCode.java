@@ -2,7 +2,7 @@ package dev.store.cli.command;
 
 import dev.store.api.error.ErrorCode;
 
-/** What the command tells the shell; docs/cli.md has the table for people. */
+/** What the command tells the shell; docs/reference/cli.md has the table for people. */
 public final class ExitCode {
     public static final int OK = 0;
 

@@ -67,7 +67,7 @@ final class Tour {
             releaseGradually(payments);
         }
         contend();
-        say("Done. docs/services.md, configuration.md and locks.md have all of it, to be tried by hand.");
+        say("Done. docs/guides/services.md, configuration.md and locks.md have all of it, to be tried by hand.");
     }
 
     private void startInstances() throws IOException {

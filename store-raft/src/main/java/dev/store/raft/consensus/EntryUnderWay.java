@@ -77,7 +77,7 @@ public final class EntryUnderWay implements EntryGuard {
         if (again) {
             warnings.accept("applying log entry " + name(position, entry) + " again, during which this process ended "
                     + (ends == 1 ? "last time" : "the last " + ends + " times") + ": " + describe(entry)
-                    + "; if it ends once more, see \"Crash loop on a bad log entry\" in docs/operations.md");
+                    + "; if it ends once more, see \"Crash loop on a bad log entry\" in docs/operations/cluster.md");
         }
         write(position.index(), entry.getWallTimeMs(), again ? ends + 1 : 1);
         return true;

@@ -3,7 +3,7 @@ package dev.store.server.settings;
 import java.util.Locale;
 
 /**
- * One setting, declared once in its {@link Section}: flag, environment variable, help, docs/settings.md, bounds and errors
+ * One setting, declared once in its {@link Section}: flag, environment variable, help, docs/reference/settings.md, bounds and errors
  * follow from it.
  *
  * @param name dotted name, as in the file and after {@code --}

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Describes every setting, for {@code store server --help} and docs/settings.md. */
+/** Describes every setting, for {@code store server --help} and docs/reference/settings.md. */
 public final class SettingsReference {
     private static final int WIDTH = 110;
 
@@ -36,7 +36,7 @@ public final class SettingsReference {
         return lines;
     }
 
-    /** The tables of docs/settings.md. */
+    /** The tables of docs/reference/settings.md. */
     static String markdown(Catalog catalog) {
         StringBuilder text = new StringBuilder();
         for (Section section : catalog.sections()) {

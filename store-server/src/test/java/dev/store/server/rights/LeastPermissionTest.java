@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Type;
 
 /**
- * Programs with exactly the permissions that docs/security.md names do their whole job at every member. They continue after each
+ * Programs with exactly the permissions that docs/operations/security.md names do their whole job at every member. They continue after each
  * member has restarted, without registering again, and no member counts a denial.
  */
 @Timeout(300)

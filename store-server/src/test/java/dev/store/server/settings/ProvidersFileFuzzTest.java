@@ -35,7 +35,7 @@ class ProvidersFileFuzzTest {
     @Test
     void theExamplesOfTheManualAreValid() throws IOException {
         List<String> names = Pattern.compile("```yaml\n(providers:.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("../docs/authentication.md")))
+                .matcher(Files.readString(Path.of("../docs/operations/authentication.md")))
                 .results()
                 .map(block -> ProvidersFile.parse(block.group(1)).get(0).name())
                 .toList();

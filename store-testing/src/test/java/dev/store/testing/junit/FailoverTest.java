@@ -6,7 +6,7 @@ import dev.store.api.client.StoreClient;
 import dev.store.testing.EmbeddedStore;
 import org.junit.jupiter.api.Test;
 
-// An example of docs/testing.md.
+// An example of docs/guides/testing.md.
 @StoreTest(nodes = 3)
 class FailoverTest {
     @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.store.api.client.StoreClient;
 import org.junit.jupiter.api.Test;
 
-// An example of docs/testing.md.
+// An example of docs/guides/testing.md.
 @StoreTest
 class GreetingTest {
     @Test

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Callers with the least permissions that docs/consul.md names do their whole job at every member, and nobody else's. */
+/** Callers with the least permissions that docs/compatibility/consul.md names do their whole job at every member, and nobody else's. */
 @Timeout(120)
 class ConsulTeamsTest {
     private static final AccessAction READ = AccessAction.ACCESS_ACTION_READ;
