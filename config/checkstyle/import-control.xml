@@ -50,124 +50,42 @@
   </subpackage>
 
   <!--
-    The server: settings <- tls <- edge <- records (<- accounts, quotas, steering), members, watches, snapshots, http, metrics
-    <- face <- each face <- the node itself.
-    A new package is a face: it sees what lies beneath, and no other face. What two need goes beneath them, or is asked for
-    over the calls that clients make.
+    Imports point down this list: the entry points and process, console, compat, service, core. The package settings belongs to
+    core. A service imports no other service, and an adapter imports no other adapter and no service: what two of them share
+    lives in core. Each service and adapter has one line below that lets it import its own packages.
   -->
   <subpackage name="server" strategyOnMismatch="allowed">
-    <disallow pkg="dev.store.server.compat.etcd.v3"/>
-    <disallow pkg="dev.store.server.compat.xds.v3"/>
-    <allow pkg="dev.store.server" local-only="true"/>
-    <allow pkg="dev\.store\.server\.(settings|tls|edge|records|accounts|quotas|gray|springfiles|steering|member|peer|watch|snapshots|http|metrics|face)" regex="true"/>
-    <!-- Of tests only. -->
-    <allow pkg="dev.store.server.testing"/>
-    <allow class="dev.store.server.process.training.FreePorts"/>
-    <disallow pkg="dev.store.server"/>
+    <allow pkg="dev.store.server"/>
     <allow pkg="dev.store.raft"/>
     <allow pkg="dev.store.api"/>
     <disallow pkg="dev.store"/>
 
-    <subpackage name="settings">
-      <allow pkg="dev\.store\.server\.(settings|testing)" regex="true"/>
+    <subpackage name="(core|settings|console)" regex="true">
+      <allow pkg="dev\.store\.server\.(core|settings|testing)" regex="true"/>
       <disallow pkg="dev.store.server"/>
     </subpackage>
-    <subpackage name="(gray|springfiles)" regex="true">
+    <subpackage name="service">
+      <allow pkg="dev\.store\.server\.(core|settings|testing)" regex="true"/>
       <disallow pkg="dev.store.server"/>
+      <subpackage name="access"><allow pkg="dev.store.server.service.access"/></subpackage>
+      <subpackage name="audit"><allow pkg="dev.store.server.service.audit"/></subpackage>
+      <subpackage name="configuration"><allow pkg="dev.store.server.service.configuration"/></subpackage>
+      <subpackage name="discovery"><allow pkg="dev.store.server.service.discovery"/></subpackage>
+      <subpackage name="kv"><allow pkg="dev.store.server.service.kv"/></subpackage>
+      <subpackage name="locks"><allow pkg="dev.store.server.service.locks"/></subpackage>
+      <subpackage name="maintenance"><allow pkg="dev.store.server.service.maintenance"/></subpackage>
+      <subpackage name="quota"><allow pkg="dev.store.server.service.quota"/></subpackage>
+      <subpackage name="traffic"><allow pkg="dev.store.server.service.traffic"/></subpackage>
     </subpackage>
-    <subpackage name="tls">
-      <allow pkg="dev\.store\.server\.(settings|tls|testing)" regex="true"/>
+    <subpackage name="compat">
+      <allow pkg="dev\.store\.server\.(core|settings|testing)" regex="true"/>
       <disallow pkg="dev.store.server"/>
-    </subpackage>
-    <subpackage name="edge">
-      <allow pkg="dev\.store\.server\.(settings|tls|edge|testing)" regex="true"/>
-      <disallow pkg="dev.store.server"/>
-    </subpackage>
-    <subpackage name="(records|member|watch|snapshots|http)" regex="true">
-      <allow pkg="dev\.store\.server\.(settings|tls|edge|peer|testing)" regex="true"/>
-      <disallow pkg="dev.store.server"/>
-    </subpackage>
-    <subpackage name="(accounts|quotas|steering)" regex="true">
-      <allow pkg="dev\.store\.server\.(settings|tls|edge|records|gray|testing)" regex="true"/>
-      <disallow pkg="dev.store.server"/>
-    </subpackage>
-    <subpackage name="metrics">
-      <allow pkg="dev\.store\.server\.(metrics|edge|http|testing)" regex="true"/>
-      <disallow pkg="dev.store.server"/>
-    </subpackage>
-    <subpackage name="tracing">
-      <allow pkg="dev\.store\.server\.(tracing|settings|edge|http|testing)" regex="true"/>
-      <disallow pkg="dev.store.server"/>
-    </subpackage>
-
-    <subpackage name="(training|testing)" regex="true">
-      <!-- They start nodes. -->
-      <allow class="dev.store.server.StoreServer"/>
-      <allow class="dev.store.server.ServerMain"/>
-    </subpackage>
-
-    <!-- Static imports name their own package. -->
-    <subpackage name="configuration">
-      <allow pkg="dev.store.server.service.configuration"/>
-    </subpackage>
-    <subpackage name="discovery">
-      <allow pkg="dev.store.server.service.discovery"/>
-    </subpackage>
-    <subpackage name="keys">
-      <allow pkg="dev.store.server.service.kv"/>
-    </subpackage>
-    <subpackage name="locks">
-      <allow pkg="dev.store.server.service.locks"/>
-    </subpackage>
-    <subpackage name="maintenance">
-      <allow pkg="dev.store.server.service.maintenance"/>
-    </subpackage>
-    <subpackage name="retention">
-      <allow pkg="dev.store.server.service.maintenance.compaction"/>
-    </subpackage>
-
-    <subpackage name="consul">
-      <!-- A guest: it makes the calls that clients make, and sees nothing of who answers them. -->
-      <allow pkg="dev\.store\.server\.(consul|edge|http|face|testing)" regex="true"/>
-      <allow class="dev.store.raft.access.ConsulKeys"/>
-      <allow class="dev.store.server.settings.ConsulSettings"/>
-      <allow class="dev\.store\.server\.records\.(Instances|KnownInstance|KnownServices?)" regex="true"/>
-      <disallow pkg="dev.store.server"/>
-      <disallow pkg="dev.store.raft"/>
-      <!-- The exception: these look up what a caller with narrow permissions cannot read through a call. -->
-      <file name="(Backend|Permissions|ConsulModule|LocalMember|SessionMonitor|SessionInvalidator)" regex="true">
-        <allow pkg="dev.store.server.core.records"/>
-        <allow pkg="dev.store.raft"/>
-      </file>
-    </subpackage>
-    <subpackage name="spring">
-      <!-- A guest, as Consul's interface. -->
-      <allow pkg="dev\.store\.server\.(spring|springfiles|edge|http|face|testing)" regex="true"/>
-      <disallow pkg="dev.store.server"/>
-      <disallow pkg="dev.store.raft"/>
-    </subpackage>
-    <subpackage name="etcd">
-      <!-- etcd's messages stay where they are translated. -->
-      <allow pkg="dev.store.server.compat.etcd"/>
-      <subpackage name="json">
-        <!-- A guest: it sees the messages, and nothing of who answers them. -->
-        <allow pkg="dev\.store\.server\.(etcd\.v3|edge|http|testing)" regex="true"/>
-        <disallow pkg="dev.store.server"/>
-        <disallow pkg="dev.store.raft"/>
-      </subpackage>
-    </subpackage>
-    <subpackage name="rights">
-      <!-- Tests only: they call every route that the adapters list. -->
-      <allow class="dev.store.server.compat.consul.ConsulPaths"/>
-      <allow class="dev.store.server.compat.etcd.json.GatewayPaths"/>
-    </subpackage>
-    <subpackage name="interfaces">
-      <!-- Of tests only: it asks as clients do. -->
-      <allow pkg="dev.store.server.compat.xds.v3"/>
-    </subpackage>
-    <subpackage name="xds">
-      <!-- Envoy's messages stay where they are made. -->
-      <allow pkg="dev.store.server.compat.xds"/>
+      <subpackage name="consul"><allow pkg="dev.store.server.compat.consul"/></subpackage>
+      <subpackage name="dns"><allow pkg="dev.store.server.compat.dns"/></subpackage>
+      <subpackage name="etcd"><allow pkg="dev.store.server.compat.etcd"/></subpackage>
+      <subpackage name="eureka"><allow pkg="dev.store.server.compat.eureka"/></subpackage>
+      <subpackage name="spring"><allow pkg="dev.store.server.compat.spring"/></subpackage>
+      <subpackage name="xds"><allow pkg="dev.store.server.compat.xds"/></subpackage>
     </subpackage>
   </subpackage>
 

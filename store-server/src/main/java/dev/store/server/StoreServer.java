@@ -165,19 +165,26 @@ public final class StoreServer implements AutoCloseable {
         threads.every(Duration.ofSeconds(1), "cut off", cutOff);
     }
 
+    /** Starts a node, like {@link #start(ServerSettings, FatalHandler, List)}. */
+    @SuppressWarnings("deprecation") // The signature is released.
+    public static StoreServer start(ServerSettings settings, FatalHandler fatal, dev.store.server.face.Face... more)
+            throws IOException {
+        return start(settings, fatal, List.of(more));
+    }
+
     /**
-     * Starts a node; returns when its port is open, which is before a leader is known.
+     * Starts a node. Returns when the client port is open, which can be before a leader is elected.
      *
-     * @param fatal is told when the node must not go on
-     * @param more faces beside those that every node has
+     * @param fatal called when the node must shut down
+     * @param more modules to run in addition to the built-in ones
      * @throws IOException if the port cannot be opened
      */
-    public static StoreServer start(ServerSettings settings, FatalHandler fatal, ServerModule... more) throws IOException {
+    public static StoreServer start(ServerSettings settings, FatalHandler fatal, List<ServerModule> more) throws IOException {
         NodeTls tls = NodeTls.open(
                 settings.tls(), settings.node().name(), settings.access().svidAuthorities());
         NodeThreads threads = new NodeThreads();
         List<ServerModule> faces =
-                Stream.concat(BuiltInModules.of(threads).stream(), Stream.of(more)).toList();
+                Stream.concat(BuiltInModules.of(threads).stream(), more.stream()).toList();
         RecordFeed feed = new RecordFeed(
                 faces.stream().flatMap(face -> face.views().stream()).toList(),
                 failure -> fatal.fatal("a view in memory failed", failure));

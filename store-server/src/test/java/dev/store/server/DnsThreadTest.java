@@ -1,5 +1,6 @@
 package dev.store.server;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.server.core.module.ServerModule;
@@ -44,7 +45,7 @@ class DnsThreadTest {
                 SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
                         .settings(),
                 (reason, cause) -> {},
-                busy)) {
+List.of(busy))) {
             try {
                 TestCluster.await(
                         "the node to be ready", () -> node.replica().info().ready());

@@ -21,28 +21,24 @@ class ImportRulesTest {
 
     /** Importing package, and what it must not import. */
     private static final Map<String, String> FORBIDDEN = Map.ofEntries(
-            Map.entry("settings", "edge.GrpcPort"),
-            Map.entry("edge", "records.Records"),
-            Map.entry("records", "face.Core"),
-            Map.entry("member", "records.Records"),
-            Map.entry("watch", "keys.KvModule"),
-            Map.entry("snapshots", "maintenance.MaintenanceModule"),
-            Map.entry("http", "etcd.EtcdModule"),
-            Map.entry("face", "locks.LockModule"),
-            Map.entry("keys", "maintenance.MaintenanceModule"),
-            Map.entry("maintenance", "keys.KvModule"),
-            Map.entry("discovery", "configuration.ConfigModule"),
-            Map.entry("configuration", "locks.LockModule"),
-            Map.entry("locks", "discovery.DiscoveryModule"),
-            Map.entry("etcd", "discovery.DiscoveryModule"),
-            Map.entry("etcd.json", "etcd.EtcdModule"),
-            Map.entry("facethatisnew", "etcd.EtcdModule"));
+            Map.entry("settings", "service.kv.KvModule"),
+            Map.entry("core.http", "compat.etcd.EtcdModule"),
+            Map.entry("core.module", "service.locks.LockModule"),
+            Map.entry("core.records", "StoreServer"),
+            Map.entry("service.kv", "service.maintenance.MaintenanceModule"),
+            Map.entry("service.discovery.checks", "service.configuration.ConfigModule"),
+            Map.entry("service.locks", "compat.dns.DnsModule"),
+            Map.entry("service.added", "service.quota.QuotaModule"),
+            Map.entry("compat.etcd", "service.discovery.DiscoveryModule"),
+            Map.entry("compat.eureka", "compat.consul.ConsulModule"),
+            Map.entry("compat.spring", "process.training.Training"),
+            Map.entry("console", "service.access.AccessModule"));
 
-    /** The same for what is allowed, so that the rules are not just strict with everything. */
+    /** Importing package, and what it may import. */
     private static final Map<String, String> ALLOWED = Map.of(
-            "facethatisneweither", "face.Core",
-            "keys.of", "edge.Reads",
-            "etcd.json.of", "http.Routes");
+            "service.other", "core.module.ServerModule",
+            "service.kv.ranges", "service.kv.KvService",
+            "compat.etcd.json", "core.http.Routes");
 
     @TempDir
     Path sources;

@@ -1,5 +1,6 @@
 package dev.store.server;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -51,7 +52,7 @@ class ModuleTest {
                 SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
                         .settings(),
                 (reason, cause) -> {},
-                new PingModule());
+                List.of(new PingModule()));
         channel = NettyChannelBuilder.forAddress("127.0.0.1", node.clientPort())
                 .usePlaintext()
                 .build();

@@ -31,8 +31,8 @@ class ModelsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(ServerModule.class)
-    void aFaceKeepsWhatItsModelPromises(ServerModule face) throws Exception {
+    @EnumSource(ModelKind.class)
+    void aFaceKeepsWhatItsModelPromises(ModelKind face) throws Exception {
         face.model().play(world, Seeds.orElse(1));
     }
 }

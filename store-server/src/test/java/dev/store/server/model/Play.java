@@ -39,20 +39,20 @@ final class Play {
     public static void main(String[] args) throws IOException {
         Pattern only = Pattern.compile(args[0]);
         Play play = new Play(Path.of(args[3]), Long.parseLong(args[1]), Long.parseLong(args[2]));
-        List<ServerModule> faces = List.of(ServerModule.values()).stream()
+        List<ModelKind> faces = List.of(ModelKind.values()).stream()
                 .filter(face -> only.matcher(name(face)).matches())
                 .toList();
-        for (ServerModule face : faces) {
+        for (ModelKind face : faces) {
             play.play(face);
         }
         System.exit(faces.isEmpty() ? 2 : play.broken ? 1 : 0);
     }
 
-    private static String name(ServerModule face) {
+    private static String name(ModelKind face) {
         return face.name().toLowerCase(Locale.ROOT);
     }
 
-    private void play(ServerModule face) throws IOException {
+    private void play(ModelKind face) throws IOException {
         Path next = folder.resolve(name(face) + ".next");
         long begin = first >= 0
                 ? first
@@ -75,7 +75,7 @@ final class Play {
         }
     }
 
-    private static void playOnce(ServerModule face, World world, long seed) throws Exception {
+    private static void playOnce(ModelKind face, World world, long seed) throws Exception {
         try {
             face.model().play(world, seed);
         } catch (CompletionException e) {
@@ -88,7 +88,7 @@ final class Play {
         }
     }
 
-    private World world(ServerModule face) {
+    private World world(ModelKind face) {
         try {
             return new World(Files.createTempDirectory(folder, name(face)), true);
         } catch (IOException | RuntimeException | Error e) {

@@ -3,7 +3,7 @@ package dev.store.server.model;
 import java.util.function.Supplier;
 
 /** What applications meet of a server, each with the model that it is held against. */
-enum ServerModule {
+enum ModelKind {
     LOCKS(LocksModel::locks),
     SEMAPHORES(LocksModel::semaphores),
     BARRIERS(BarriersModel::new),
@@ -15,7 +15,7 @@ enum ServerModule {
     @SuppressWarnings("ImmutableEnumChecker") // without state
     private final Supplier<Model> model;
 
-    ServerModule(Supplier<Model> model) {
+    ModelKind(Supplier<Model> model) {
         this.model = model;
     }
 
