@@ -1,25 +1,25 @@
 package dev.store.server;
 
-import dev.store.server.service.access.AccessModule;
-import dev.store.server.service.audit.AuditModule;
-import dev.store.server.service.configuration.ConfigModule;
 import dev.store.server.compat.consul.ConsulModule;
-import dev.store.server.service.discovery.DiscoveryModule;
 import dev.store.server.compat.dns.DnsModule;
-import dev.store.server.core.grpc.NodeThreads;
 import dev.store.server.compat.etcd.EtcdModule;
 import dev.store.server.compat.eureka.EurekaModule;
-import dev.store.server.core.module.ServerModule;
-import dev.store.server.service.kv.KvModule;
-import dev.store.server.service.locks.LockModule;
-import dev.store.server.service.maintenance.MaintenanceModule;
 import dev.store.server.compat.spring.SpringModule;
+import dev.store.server.compat.xds.XdsModule;
+import dev.store.server.core.grpc.NodeThreads;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.traffic.PolicyPublication;
 import dev.store.server.core.traffic.PolicyRule;
 import dev.store.server.core.traffic.PolicyView;
+import dev.store.server.service.access.AccessModule;
+import dev.store.server.service.audit.AuditModule;
+import dev.store.server.service.configuration.ConfigModule;
+import dev.store.server.service.discovery.DiscoveryModule;
+import dev.store.server.service.kv.KvModule;
+import dev.store.server.service.locks.LockModule;
+import dev.store.server.service.maintenance.MaintenanceModule;
 import dev.store.server.service.quota.QuotaModule;
 import dev.store.server.service.traffic.TrafficModule;
-import dev.store.server.compat.xds.XdsModule;
 import java.util.List;
 
 /** The faces that each node has. */

@@ -2,10 +2,10 @@ package dev.store.server;
 
 import dev.store.raft.NamedThreads;
 import dev.store.raft.consensus.FatalHandler;
+import dev.store.server.core.tls.TlsException;
 import dev.store.server.settings.EffectiveSettings;
 import dev.store.server.settings.ServerSettings;
 import dev.store.server.settings.SettingsPrinter;
-import dev.store.server.core.tls.TlsException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;

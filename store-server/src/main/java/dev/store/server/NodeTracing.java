@@ -3,8 +3,8 @@ package dev.store.server;
 import dev.store.raft.Replica;
 import dev.store.server.core.grpc.GrpcPort;
 import dev.store.server.core.http.HttpPort;
-import dev.store.server.settings.ServerSettings;
 import dev.store.server.core.tracing.Tracing;
+import dev.store.server.settings.ServerSettings;
 import org.jspecify.annotations.Nullable;
 
 /** The tracing of a node, if its settings want it; nothing of OpenTelemetry is loaded otherwise. */

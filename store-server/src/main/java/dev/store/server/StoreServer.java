@@ -17,13 +17,16 @@ import dev.store.server.core.grpc.ObservedDenials;
 import dev.store.server.core.grpc.ReadPool;
 import dev.store.server.core.grpc.Reads;
 import dev.store.server.core.grpc.Reflection;
-import dev.store.server.core.module.Core;
-import dev.store.server.core.module.ServerModule;
-import dev.store.server.core.module.Ports;
 import dev.store.server.core.health.HealthMonitor;
 import dev.store.server.core.health.Probes;
 import dev.store.server.core.http.HttpBehind;
 import dev.store.server.core.http.HttpPort;
+import dev.store.server.core.metrics.Measured;
+import dev.store.server.core.metrics.MetricsPage;
+import dev.store.server.core.metrics.ScrapeTargets;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.peer.ClusterGuard;
 import dev.store.server.core.peer.ForwardingService;
 import dev.store.server.core.peer.GrpcMembers;
@@ -31,18 +34,15 @@ import dev.store.server.core.peer.MemberProof;
 import dev.store.server.core.peer.MemberService;
 import dev.store.server.core.peer.VoucherService;
 import dev.store.server.core.peer.Vouching;
-import dev.store.server.core.metrics.Measured;
-import dev.store.server.core.metrics.MetricsPage;
-import dev.store.server.core.metrics.ScrapeTargets;
 import dev.store.server.core.quota.Quotas;
 import dev.store.server.core.records.CutOff;
 import dev.store.server.core.records.RecordFeed;
 import dev.store.server.core.records.Records;
+import dev.store.server.core.snapshot.SnapshotStreams;
+import dev.store.server.core.tls.NodeTls;
 import dev.store.server.service.maintenance.compaction.AutoCompaction;
 import dev.store.server.settings.Endpoint;
 import dev.store.server.settings.ServerSettings;
-import dev.store.server.core.snapshot.SnapshotStreams;
-import dev.store.server.core.tls.NodeTls;
 import io.grpc.Channel;
 import io.grpc.Server;
 import java.io.IOException;
@@ -179,12 +179,13 @@ public final class StoreServer implements AutoCloseable {
      * @param more modules to run in addition to the built-in ones
      * @throws IOException if the port cannot be opened
      */
-    public static StoreServer start(ServerSettings settings, FatalHandler fatal, List<ServerModule> more) throws IOException {
+    public static StoreServer start(ServerSettings settings, FatalHandler fatal, List<ServerModule> more)
+            throws IOException {
         NodeTls tls = NodeTls.open(
                 settings.tls(), settings.node().name(), settings.access().svidAuthorities());
         NodeThreads threads = new NodeThreads();
-        List<ServerModule> faces =
-                Stream.concat(BuiltInModules.of(threads).stream(), more.stream()).toList();
+        List<ServerModule> faces = Stream.concat(BuiltInModules.of(threads).stream(), more.stream())
+                .toList();
         RecordFeed feed = new RecordFeed(
                 faces.stream().flatMap(face -> face.views().stream()).toList(),
                 failure -> fatal.fatal("a view in memory failed", failure));

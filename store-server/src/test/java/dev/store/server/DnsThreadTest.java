@@ -1,6 +1,5 @@
 package dev.store.server;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.server.core.module.ServerModule;
@@ -11,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -45,7 +45,7 @@ class DnsThreadTest {
                 SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
                         .settings(),
                 (reason, cause) -> {},
-List.of(busy))) {
+                List.of(busy))) {
             try {
                 TestCluster.await(
                         "the node to be ready", () -> node.replica().info().ready());

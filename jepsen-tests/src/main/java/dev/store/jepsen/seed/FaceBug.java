@@ -31,7 +31,8 @@ enum FaceBug {
                     "if (users.containsKey(id)) {\n                return NOTHING;",
                     "if (id == null) {\n                return NOTHING;")),
     /** Who only tries takes the place of the call of the same owner that waits. */
-    TRYING_TAKES_THE_PLACE("locks", server("service/locks/LockCall", "if (ask.waitMs() > 0) {", "if (ask.waitMs() >= 0) {")),
+    TRYING_TAKES_THE_PLACE(
+            "locks", server("service/locks/LockCall", "if (ask.waitMs() > 0) {", "if (ask.waitMs() >= 0) {")),
     /** One permit too many is granted. */
     PERMIT_TOO_MANY(
             "semaphores",
@@ -49,7 +50,8 @@ enum FaceBug {
                     "if (!entered.settle(null)) {\n                place.giveBack();",
                     "if (!entered.settle(null) && false) {\n                place.giveBack();")),
     /** A barrier opens with a party that has left since it was counted. */
-    OPENED_WITHOUT_A_PARTY("barriers", server("service/locks/BarrierCommands", "counted.forEach(txn::whenModifiedAt);", "")),
+    OPENED_WITHOUT_A_PARTY(
+            "barriers", server("service/locks/BarrierCommands", "counted.forEach(txn::whenModifiedAt);", "")),
     /** Who wants to leave at the moment of the opening is told that it did, while the others count on it. */
     LEFT_BEHIND_THE_OPENING(
             "barriers",
@@ -74,7 +76,10 @@ enum FaceBug {
     /** A new process is well from the life before. */
     WELL_FROM_THE_LIFE_BEFORE(
             "registry",
-            server("service/discovery/ResultsThatStay", "instance.getTtlMs() == 0 || before.isOf(registration);", "true;")),
+            server(
+                    "service/discovery/ResultsThatStay",
+                    "instance.getTtlMs() == 0 || before.isOf(registration);",
+                    "true;")),
     /** The farewell of an old process removes the instance of the new one. */
     FAREWELL_FOR_ANOTHER(
             "registry",
@@ -86,7 +91,10 @@ enum FaceBug {
     STARTING_IS_FAILING(
             "balancers",
             server("service/discovery/ServiceSnapshot", "} else if (!instance.neverWell()) {", "} else {"),
-            server("service/discovery/Selection", "(service.isProtected() && !live.neverWell())", "service.isProtected()")),
+            server(
+                    "service/discovery/Selection",
+                    "(service.isProtected() && !live.neverWell())",
+                    "service.isProtected()")),
     /** An instance that has never answered counts as the quickest. */
     SILENCE_IS_QUICK(
             "balancers",
@@ -113,7 +121,8 @@ enum FaceBug {
                     "    boolean hasTurns() {\n        return !turns.isEmpty();\n    }\n\n    T next() {")),
     /** The difference is taken from a version that was never in force. */
     DIFFERENCE_FROM_ABORTED(
-            "configuration", server("service/configuration/ConfigReads", "stored.inForceBefore(name, record, to);", "to - 1;")),
+            "configuration",
+            server("service/configuration/ConfigReads", "stored.inForceBefore(name, record, to);", "to - 1;")),
     /** A subscriber whose listener fails is told nothing more. */
     DEAF_SUBSCRIBER(
             "configuration",

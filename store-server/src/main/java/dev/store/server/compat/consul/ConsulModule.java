@@ -2,8 +2,8 @@ package dev.store.server.compat.consul;
 
 import dev.store.raft.access.ConsulKeys;
 import dev.store.server.core.module.Core;
-import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.KnownServices;
 
 /** Consul's HTTP API. */

@@ -1,10 +1,10 @@
 package dev.store.server.compat.dns;
 
 import dev.store.raft.NamedThreads;
-import dev.store.server.core.module.Core;
-import dev.store.server.core.module.ServerModule;
-import dev.store.server.core.module.Ports;
 import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.KnownServices;
 import dev.store.server.settings.DnsSettings;
 import io.netty.channel.EventLoopGroup;

@@ -8,14 +8,14 @@ import dev.store.raft.access.NameSpan;
 import dev.store.raft.access.Rights;
 import dev.store.raft.keyspace.RequestRights;
 import dev.store.raft.keyspace.TxnRequests;
-import dev.store.server.core.grpc.Gate;
-import dev.store.server.core.grpc.Rule;
 import dev.store.server.compat.etcd.v3.AlarmRequest;
 import dev.store.server.compat.etcd.v3.DeleteRangeRequest;
 import dev.store.server.compat.etcd.v3.PutRequest;
 import dev.store.server.compat.etcd.v3.RangeRequest;
 import dev.store.server.compat.etcd.v3.TxnRequest;
 import dev.store.server.compat.etcd.v3.WatchRequest;
+import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.grpc.Rule;
 import java.util.function.Function;
 
 /** Which rights calls of etcd's protocol need: those of the same calls of Store's own. */

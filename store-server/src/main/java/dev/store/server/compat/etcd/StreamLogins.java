@@ -1,9 +1,9 @@
 package dev.store.server.compat.etcd;
 
-import dev.store.server.core.access.LoginRenewal;
-import dev.store.server.core.grpc.Gate;
 import dev.store.server.compat.etcd.v3.ElectionGrpc;
 import dev.store.server.compat.etcd.v3.LockGrpc;
+import dev.store.server.core.access.LoginRenewal;
+import dev.store.server.core.grpc.Gate;
 import io.grpc.ForwardingServerCall;
 import io.grpc.ForwardingServerCallListener;
 import io.grpc.Metadata;

@@ -1,8 +1,8 @@
 package dev.store.server.compat.eureka;
 
 import dev.store.server.core.module.Core;
-import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.KnownServices;
 
 /** Eureka's REST interface. */

@@ -1,8 +1,8 @@
 package dev.store.server.compat.spring;
 
 import dev.store.server.core.module.Core;
-import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerModule;
 
 /** Spring Cloud Config's HTTP API. */
 public final class SpringModule implements ServerModule {

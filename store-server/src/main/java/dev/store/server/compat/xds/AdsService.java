@@ -1,8 +1,8 @@
 package dev.store.server.compat.xds;
 
+import dev.store.server.compat.xds.v3.AggregatedDiscoveryServiceGrpc;
 import dev.store.server.core.grpc.Rule;
 import dev.store.server.core.grpc.ServiceMethods;
-import dev.store.server.compat.xds.v3.AggregatedDiscoveryServiceGrpc;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import java.util.concurrent.Executor;

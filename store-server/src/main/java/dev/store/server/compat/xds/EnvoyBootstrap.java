@@ -3,9 +3,9 @@ package dev.store.server.compat.xds;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.api.v1.XdsBootstrapRequest;
-import dev.store.server.settings.Endpoint;
 import dev.store.server.compat.xds.v3.HttpProtocolOptions;
 import dev.store.server.compat.xds.v3.UpstreamTlsContext;
+import dev.store.server.settings.Endpoint;
 import java.util.List;
 
 /** The file that Envoy begins with. */

@@ -1,10 +1,10 @@
 package dev.store.server.compat.xds;
 
 import dev.store.api.v1.InstanceState;
+import dev.store.server.compat.xds.ResourceName.Place;
 import dev.store.server.core.grpc.NameLookups;
 import dev.store.server.core.records.HostAddress;
 import dev.store.server.core.records.KnownService;
-import dev.store.server.compat.xds.ResourceName.Place;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.util.Map;

@@ -1,8 +1,6 @@
 package dev.store.server.compat.xds;
 
 import com.google.protobuf.Any;
-import dev.store.server.settings.Endpoint;
-import dev.store.server.core.traffic.HostPatterns;
 import dev.store.server.compat.xds.v3.Address;
 import dev.store.server.compat.xds.v3.Filter;
 import dev.store.server.compat.xds.v3.FilterChain;
@@ -15,6 +13,8 @@ import dev.store.server.compat.xds.v3.Router;
 import dev.store.server.compat.xds.v3.SocketAddress;
 import dev.store.server.compat.xds.v3.TrafficDirection;
 import dev.store.server.compat.xds.v3.VirtualHost;
+import dev.store.server.core.traffic.HostPatterns;
+import dev.store.server.settings.Endpoint;
 
 /** What an application with gRPC listens by, see <a href="https://github.com/grpc/proposal/blob/master/A36-xds-for-servers.md">A36</a>. */
 final class InboundForm {

@@ -1,14 +1,14 @@
 package dev.store.server.compat.xds;
 
-import dev.store.server.core.grpc.RequestStream;
-import dev.store.server.core.grpc.Rule;
-import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.compat.xds.v3.ApiVersion;
 import dev.store.server.compat.xds.v3.ConfigSource;
 import dev.store.server.compat.xds.v3.LoadReportingServiceGrpc;
 import dev.store.server.compat.xds.v3.LoadStatsRequest;
 import dev.store.server.compat.xds.v3.LoadStatsResponse;
 import dev.store.server.compat.xds.v3.SelfConfigSource;
+import dev.store.server.core.grpc.RequestStream;
+import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.grpc.ServiceMethods;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;

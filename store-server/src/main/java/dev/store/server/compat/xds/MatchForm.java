@@ -3,12 +3,12 @@ package dev.store.server.compat.xds;
 import dev.store.api.traffic.QueryValues;
 import dev.store.api.v1.TrafficMatch;
 import dev.store.api.v1.TrafficValueMatch;
-import dev.store.server.core.traffic.PolicyNotes;
 import dev.store.server.compat.xds.v3.HeaderMatcher;
 import dev.store.server.compat.xds.v3.QueryParameterMatcher;
 import dev.store.server.compat.xds.v3.RegexMatcher;
 import dev.store.server.compat.xds.v3.RouteMatch;
 import dev.store.server.compat.xds.v3.StringMatcher;
+import dev.store.server.core.traffic.PolicyNotes;
 import java.util.Locale;
 import java.util.stream.Collectors;
 

@@ -1,8 +1,8 @@
 package dev.store.server.compat.xds;
 
 import dev.store.api.v1.TrafficVersion;
-import dev.store.server.core.canary.Instance;
 import dev.store.server.compat.xds.ResourceName.Place;
+import dev.store.server.core.canary.Instance;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

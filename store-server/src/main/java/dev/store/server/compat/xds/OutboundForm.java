@@ -3,8 +3,6 @@ package dev.store.server.compat.xds;
 import com.google.protobuf.Any;
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.util.Durations;
-import dev.store.server.settings.Endpoint;
-import dev.store.server.core.traffic.HostTable;
 import dev.store.server.compat.xds.v3.Address;
 import dev.store.server.compat.xds.v3.Filter;
 import dev.store.server.compat.xds.v3.FilterChain;
@@ -19,6 +17,8 @@ import dev.store.server.compat.xds.v3.Router;
 import dev.store.server.compat.xds.v3.SocketAddress;
 import dev.store.server.compat.xds.v3.TrafficDirection;
 import dev.store.server.compat.xds.v3.VirtualHost;
+import dev.store.server.core.traffic.HostTable;
+import dev.store.server.settings.Endpoint;
 import java.util.Map;
 import java.util.Objects;
 

@@ -1,11 +1,11 @@
 package dev.store.server.compat.xds;
 
 import dev.store.api.v1.TrafficVersion;
+import dev.store.server.compat.xds.ResourceName.Place;
 import dev.store.server.core.canary.Instance;
 import dev.store.server.core.records.KnownService;
 import dev.store.server.core.records.KnownServices;
 import dev.store.server.core.traffic.TrafficPolicies;
-import dev.store.server.compat.xds.ResourceName.Place;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;

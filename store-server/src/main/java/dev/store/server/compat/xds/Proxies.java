@@ -2,10 +2,10 @@ package dev.store.server.compat.xds;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.server.compat.xds.ResourceName.Place;
 import dev.store.server.core.grpc.SerialTask;
 import dev.store.server.core.records.KnownServices;
 import dev.store.server.core.traffic.TrafficPolicies;
-import dev.store.server.compat.xds.ResourceName.Place;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

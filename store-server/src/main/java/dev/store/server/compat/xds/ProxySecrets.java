@@ -3,12 +3,12 @@ package dev.store.server.compat.xds;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.AccessMode;
 import dev.store.raft.Caller;
-import dev.store.server.core.grpc.Gate;
-import dev.store.server.core.tls.HandedCertificates;
 import dev.store.server.compat.xds.v3.CertificateValidationContext;
 import dev.store.server.compat.xds.v3.DataSource;
 import dev.store.server.compat.xds.v3.Secret;
 import dev.store.server.compat.xds.v3.TlsCertificate;
+import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.tls.HandedCertificates;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,8 @@
 package dev.store.server.compat.xds;
 
 import dev.store.api.Limits;
-import dev.store.server.settings.Endpoint;
 import dev.store.server.core.traffic.FlatRoute;
+import dev.store.server.settings.Endpoint;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;

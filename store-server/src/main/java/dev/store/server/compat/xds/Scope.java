@@ -2,9 +2,9 @@ package dev.store.server.compat.xds;
 
 import com.google.protobuf.Value;
 import dev.store.raft.Caller;
+import dev.store.server.compat.xds.v3.Node;
 import dev.store.server.core.canary.Instance;
 import dev.store.server.core.traffic.HostTable;
-import dev.store.server.compat.xds.v3.Node;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;

@@ -9,7 +9,6 @@ import com.google.protobuf.util.Durations;
 import dev.store.api.v1.Encryption;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.TrafficPolicy;
-import dev.store.server.core.records.KnownService;
 import dev.store.server.compat.xds.v3.CertificateProviderPluginInstance;
 import dev.store.server.compat.xds.v3.CertificateValidationContext;
 import dev.store.server.compat.xds.v3.Cluster;
@@ -21,6 +20,7 @@ import dev.store.server.compat.xds.v3.StringMatcher;
 import dev.store.server.compat.xds.v3.SubjectAltNameMatcher;
 import dev.store.server.compat.xds.v3.TransportSocket;
 import dev.store.server.compat.xds.v3.UpstreamTlsContext;
+import dev.store.server.core.records.KnownService;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,9 +39,10 @@ final class TlsForm {
             .build();
 
     /** Marks an endpoint for {@link #forTlsOnlyPorts}. */
-    static final dev.store.server.compat.xds.v3.Metadata TLS_ONLY_ENDPOINT = dev.store.server.compat.xds.v3.Metadata.newBuilder()
-            .putFilterMetadata("envoy.transport_socket_match", TLS_ONLY)
-            .build();
+    static final dev.store.server.compat.xds.v3.Metadata TLS_ONLY_ENDPOINT =
+            dev.store.server.compat.xds.v3.Metadata.newBuilder()
+                    .putFilterMetadata("envoy.transport_socket_match", TLS_ONLY)
+                    .build();
 
     private TlsForm() {}
 

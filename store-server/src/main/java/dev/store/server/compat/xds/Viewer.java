@@ -4,9 +4,9 @@ import com.google.protobuf.Value;
 import dev.store.api.Limits;
 import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.XdsClient;
-import dev.store.server.core.canary.Instance;
 import dev.store.server.compat.xds.v3.Node;
 import dev.store.server.compat.xds.v3.SemanticVersion;
+import dev.store.server.core.canary.Instance;
 
 /**
  * What of a client decides how resources look to it. Equal ones are sent the same bytes.

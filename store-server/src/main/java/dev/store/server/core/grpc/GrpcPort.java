@@ -1,9 +1,9 @@
 package dev.store.server.core.grpc;
 
 import dev.store.api.Limits;
+import dev.store.server.core.tls.NodeTls;
 import dev.store.server.settings.ClientSettings;
 import dev.store.server.settings.Endpoint;
-import dev.store.server.core.tls.NodeTls;
 import io.grpc.BindableService;
 import io.grpc.Metadata;
 import io.grpc.Server;

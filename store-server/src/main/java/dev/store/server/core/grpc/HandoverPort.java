@@ -1,7 +1,7 @@
 package dev.store.server.core.grpc;
 
-import dev.store.server.settings.Endpoint;
 import dev.store.server.core.tls.NodeTls;
+import dev.store.server.settings.Endpoint;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;

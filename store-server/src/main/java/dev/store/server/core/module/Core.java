@@ -10,8 +10,8 @@ import dev.store.server.core.grpc.Reads;
 import dev.store.server.core.peer.GrpcMembers;
 import dev.store.server.core.quota.Quotas;
 import dev.store.server.core.records.Records;
-import dev.store.server.settings.ServerSettings;
 import dev.store.server.core.snapshot.SnapshotStreams;
+import dev.store.server.settings.ServerSettings;
 
 /**
  * What lies beneath all faces of a node.

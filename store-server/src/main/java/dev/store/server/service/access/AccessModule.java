@@ -1,8 +1,8 @@
 package dev.store.server.service.access;
 
 import dev.store.server.core.module.Core;
-import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerModule;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;

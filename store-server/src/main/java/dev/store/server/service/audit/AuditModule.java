@@ -1,8 +1,8 @@
 package dev.store.server.service.audit;
 
 import dev.store.server.core.module.Core;
-import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.settings.AuditSettings;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

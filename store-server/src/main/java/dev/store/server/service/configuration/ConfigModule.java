@@ -2,10 +2,10 @@ package dev.store.server.service.configuration;
 
 import dev.store.api.error.StoreException;
 import dev.store.server.core.grpc.Headers;
-import dev.store.server.core.module.Core;
-import dev.store.server.core.module.ServerModule;
-import dev.store.server.core.module.Ports;
 import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.ContentRule;
 import dev.store.server.core.records.ContentTrees;
 import dev.store.server.core.records.RecordView;

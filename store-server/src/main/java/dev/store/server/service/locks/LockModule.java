@@ -2,10 +2,10 @@ package dev.store.server.service.locks;
 
 import dev.store.api.error.StoreException;
 import dev.store.server.core.grpc.LeaseGuard;
-import dev.store.server.core.module.Core;
-import dev.store.server.core.module.ServerModule;
-import dev.store.server.core.module.Ports;
 import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.RecordView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

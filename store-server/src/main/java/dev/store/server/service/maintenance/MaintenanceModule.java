@@ -1,8 +1,8 @@
 package dev.store.server.service.maintenance;
 
 import dev.store.server.core.module.Core;
-import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerModule;
 
 /** The members of the cluster, and what operators ask of one. */
 public final class MaintenanceModule implements ServerModule {

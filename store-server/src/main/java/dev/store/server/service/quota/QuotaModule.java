@@ -1,8 +1,8 @@
 package dev.store.server.service.quota;
 
 import dev.store.server.core.module.Core;
-import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.quota.QuotaView;
 import dev.store.server.core.records.RecordView;
 import java.util.List;

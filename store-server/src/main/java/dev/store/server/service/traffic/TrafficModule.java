@@ -1,10 +1,10 @@
 package dev.store.server.service.traffic;
 
 import dev.store.api.error.StoreException;
-import dev.store.server.core.module.Core;
-import dev.store.server.core.module.ServerModule;
-import dev.store.server.core.module.Ports;
 import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.KnownServices;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.core.traffic.PolicyRule;

@@ -8,10 +8,10 @@ import dev.store.api.v1.Grant;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.RegisterRequest;
-import dev.store.server.testing.OneNode;
-import dev.store.server.testing.TestRights;
 import dev.store.server.compat.xds.v3.ClusterLoadAssignment;
 import dev.store.server.compat.xds.v3.DiscoveryResponse;
+import dev.store.server.testing.OneNode;
+import dev.store.server.testing.TestRights;
 import org.junit.jupiter.api.Test;
 
 /** Rights change while a client is connected, and its services do not. */

@@ -2,9 +2,9 @@ package dev.store.server.compat.xds;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.server.compat.xds.v3.DiscoveryResponse;
 import dev.store.server.testing.AnswersTaken;
 import dev.store.server.testing.HeapUse;
-import dev.store.server.compat.xds.v3.DiscoveryResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -6,10 +6,10 @@ import dev.store.api.client.StoreClient;
 import dev.store.api.configuration.ConfigFormat;
 import dev.store.api.configuration.Draft;
 import dev.store.api.configuration.GrayRule;
-import dev.store.server.testing.OneNode;
 import dev.store.server.compat.xds.v3.DiscoveryRequest;
 import dev.store.server.compat.xds.v3.DiscoveryResponse;
 import dev.store.server.compat.xds.v3.RouteConfiguration;
+import dev.store.server.testing.OneNode;
 import org.junit.jupiter.api.Test;
 
 /** Clients share resources, but not across the rule of a gray release. */

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.v1.XdsDumpRequest;
 import dev.store.api.v1.XdsGrpc;
+import dev.store.server.compat.xds.v3.DiscoveryResponse;
+import dev.store.server.compat.xds.v3.Secret;
 import dev.store.server.testing.TestAuthority;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestRights;
-import dev.store.server.compat.xds.v3.DiscoveryResponse;
-import dev.store.server.compat.xds.v3.Secret;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;

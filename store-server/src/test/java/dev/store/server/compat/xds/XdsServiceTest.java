@@ -13,9 +13,9 @@ import dev.store.api.v1.XdsClientType;
 import dev.store.api.v1.XdsDumpRequest;
 import dev.store.api.v1.XdsGrpc;
 import dev.store.raft.ReplicaInfo.MemberAddress;
+import dev.store.server.compat.xds.v3.DiscoveryResponse;
 import dev.store.server.testing.OneNode;
 import dev.store.server.testing.TestCluster;
-import dev.store.server.compat.xds.v3.DiscoveryResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -3,8 +3,8 @@ package dev.store.server.core.tracing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.client.StoreClient;
-import dev.store.server.testing.TestCluster;
 import dev.store.server.core.tracing.Collector.Received;
+import dev.store.server.testing.TestCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
