@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The way to users, roles, tokens and logins, which are records like others. One for a node. */
+/** Reads and writes the records of users, roles, tokens and logins. Each node has one instance. */
 public final class Accounts {
     /** Only changes of the same user or role get in each other's way. */
     private static final int ATTEMPTS = 20;

@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Slows down who tries passwords: after some wrong ones in a row the next try of the same user from the same address must wait, for
- * longer each time up to some seconds. Nobody is locked out for ever, and nobody by what others do elsewhere.
+ * Throttles password guessing. After several wrong passwords, further attempts for the same user from the same address
+ * are delayed with exponential backoff, up to a few seconds. There is no permanent lockout, and other addresses are not
+ * affected.
  */
 final class LoginPace {
     private static final int MOST = 10_000;

@@ -3,7 +3,7 @@ package dev.store.server.core.access;
 import io.grpc.Context;
 import java.util.function.Function;
 
-/** The steps of one call, which go on in several threads and must all know how long the call may take. */
+/** Propagates the gRPC context, and with it the deadline, to the asynchronous steps of one call. */
 final class Steps {
     private final Context call = Context.current();
 

@@ -1,4 +1,4 @@
-/** Users, roles, tokens and logins: what is stored of them, and how it is changed, for all interfaces that deal with them. */
+/** The storage of users, roles, tokens and logins, shared by all interfaces. */
 @NullMarked
 package dev.store.server.core.access;
 

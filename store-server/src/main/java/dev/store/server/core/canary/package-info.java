@@ -1,4 +1,4 @@
-/** Whom a gray release chooses, be it one of a configuration entry or of a traffic policy. */
+/** The rules that select instances for a canary release of a configuration entry or a traffic policy. */
 @NullMarked
 package dev.store.server.core.canary;
 

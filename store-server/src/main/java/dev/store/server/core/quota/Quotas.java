@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds namespaces to their limits. This member counts for itself what they have, so that nobody asks the leader; a namespace without
- * limits costs a look at a table.
+ * Enforces namespace quotas. Each member tracks usage itself, without asking the leader. A namespace without a quota
+ * costs one map lookup.
  */
 public final class Quotas implements AppliedListener {
     private static final Logger LOG = LoggerFactory.getLogger(Quotas.class);

@@ -1,4 +1,4 @@
-/** How much namespaces may have, and what they use. */
+/** Namespace quotas and usage tracking. */
 @NullMarked
 package dev.store.server.core.quota;
 

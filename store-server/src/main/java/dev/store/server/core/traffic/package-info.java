@@ -1,4 +1,4 @@
-/** Traffic policies as they are understood, for every face and guest that steers calls by them. */
+/** The traffic policy model (parsing, validation and route resolution), shared by services and protocol adapters. */
 @NullMarked
 package dev.store.server.core.traffic;
 

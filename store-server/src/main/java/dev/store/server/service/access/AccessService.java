@@ -59,7 +59,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The access service. */
+/** The {@code store.v1.Access} service: logins, and the administration of users, roles and tokens (RBAC). */
 final class AccessService implements BindableService {
     private static final Demand READ = Demand.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
 

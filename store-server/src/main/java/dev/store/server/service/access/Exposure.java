@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells loudly of ports that other machines reach, and where anybody may do everything, or read along. */
+/** Warns about ports that other machines can reach while access control or TLS is off. */
 final class Exposure implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(Exposure.class);
 

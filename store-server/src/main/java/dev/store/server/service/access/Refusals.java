@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts the calls that this member refused, or would have refused. Of the latter it logs a line for each caller and method a minute,
- * so that an operator sees which rights are missing before they are enforced.
+ * Counts the requests that this member denied, or would deny if access control were enforced. The latter are logged
+ * once a minute for each caller and method, so that an operator can find missing permissions before enforcing.
  */
 final class Refusals implements Gate.Observer {
     private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);

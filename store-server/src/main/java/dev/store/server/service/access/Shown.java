@@ -10,7 +10,7 @@ import dev.store.raft.v1.AccessUserRecord;
 import dev.store.server.core.access.Stored;
 import java.util.List;
 
-/** Users, roles and tokens as callers see them: without hashes. */
+/** Converts stored users, roles and tokens to their API messages, without the hashes. */
 final class Shown {
     private Shown() {}
 

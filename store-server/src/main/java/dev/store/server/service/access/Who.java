@@ -21,7 +21,7 @@ import dev.store.server.core.grpc.Gate;
 import dev.store.server.core.grpc.Headers;
 import java.util.List;
 
-/** Tells callers who they are, and who may do what. */
+/** Serves {@code WhoAmI} and {@code CheckAccess}: the caller's identity, and whether a principal has a permission. */
 final class Who {
     private final Gate gate;
     private final Headers headers;

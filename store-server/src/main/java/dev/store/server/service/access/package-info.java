@@ -1,4 +1,4 @@
-/** The face for users and rights: who there is, what each may do, and how callers prove who they are. */
+/** The access control service (RBAC), and authentication through external identity providers. */
 @NullMarked
 package dev.store.server.service.access;
 

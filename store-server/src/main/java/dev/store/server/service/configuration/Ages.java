@@ -13,8 +13,8 @@ import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 
 /**
- * Finds which versions of entries have become too old to be kept. A version grows old from when another one took its place:
- * the one that was in force until now is what a bad publication is rolled back to, however long ago it was made.
+ * Finds the versions of an entry that exceed the retention age. A version's age counts from when it was replaced, so a
+ * bad publication can always be rolled back to the previous version, however old that is.
  */
 final class Ages {
     private static final int MAX_LOOKED_AT = 100;

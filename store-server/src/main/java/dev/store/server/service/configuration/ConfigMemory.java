@@ -5,8 +5,8 @@ import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the {@link ConfigView} needs beside contents, which it can do without: names, labels, rules, schemas. The figures are
- * what was measured of views with many of each. Only touched by the thread of the feed.
+ * Estimates the heap that {@link ConfigView} needs for names, labels, rules and schemas. Content is not counted,
+ * because the view can drop it. The constants were measured on large views. Used only by the feed thread.
  */
 final class ConfigMemory {
     private static final long ENTRY_BYTES = 1_100;

@@ -13,7 +13,7 @@ import dev.store.server.core.records.Records;
 import java.time.Duration;
 import java.util.List;
 
-/** The configuration entries of applications. */
+/** The server module for application configuration. */
 public final class ConfigModule implements ServerModule {
     /** How long another member may take to tell its receipts. */
     private static final Duration SURVEY = Duration.ofSeconds(2);

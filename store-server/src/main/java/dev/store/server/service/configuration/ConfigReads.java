@@ -27,7 +27,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Reads: the newest versions from memory, everything else from the keyspace, at one revision each. */
+/**
+ * Serves configuration reads, each at a single revision: the newest versions from memory, and the rest from the
+ * keyspace.
+ */
 final class ConfigReads {
     private static final int HISTORY_DEFAULT = 100;
     private static final int DIFF_CONTEXT = 3;

@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Which rights calls need that are about configuration. Entries are named GROUP/NAME there, and a group GROUP/. */
+/**
+ * The permissions that configuration requests require. Permissions name an entry as GROUP/NAME, and a group as GROUP/.
+ */
 final class ConfigRules {
     private static final AccessKind KIND = AccessKind.ACCESS_KIND_CONFIGURATION;
 

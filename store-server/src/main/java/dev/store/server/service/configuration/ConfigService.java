@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** The configuration service: checks requests, and hands them to whoever does the work. */
+/** The {@code store.v1.Config} service: validates requests and dispatches them. */
 final class ConfigService implements BindableService {
     private final ConfigParts parts;
     private final ConfigReads reads;

@@ -19,7 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** One stream of a subscriber. What does not get written stays in the {@link Subscriber}, which bounds it. */
+/**
+ * The gRPC stream of one subscriber. Under backpressure, changes stay in the bounded queue of its {@link Subscriber}.
+ */
 final class ConfigStream extends RequestStream<ConfigSubscribeRequest, ConfigSubscribeResponse> {
     private static final int MESSAGE_BYTES = 1 << 20;
     private static final int MESSAGES_PER_TURN = 64;

@@ -26,10 +26,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is newest of all entries, their gray releases, schemas and retention: for reads, for checks before a publication,
- * and for subscribers. Old versions are in the keyspace only.
+ * The in-memory view of the newest version, canary release, schema and retention of every entry. It serves reads,
+ * publication checks and subscribers. Old versions are only in the keyspace.
  *
- * <p>Contents are held up to a number of bytes; what does not fit is read from the keyspace when it is wanted.
+ * <p>Content is cached up to a byte limit, and otherwise read from the keyspace on demand.
  */
 final class ConfigView implements RecordView {
     /** Most bytes of contents in memory. */

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Content and its type: whether it is well-formed, and as a tree where it has that shape. */
+/** Validates configuration content against its format, and parses structured formats into a JSON tree. */
 final class Content {
     /** Why content is not well-formed, and where: line and column count from 1, 0 means not known. */
     static final class Malformed extends Exception {

@@ -11,7 +11,10 @@ import dev.store.server.core.records.RecordCommand;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The deletion of entries: a last version without content, so that numbers go on and the history says who did it. */
+/**
+ * Deletes entries by writing a tombstone version, so that version numbers continue and the history shows who deleted
+ * them.
+ */
 final class Deletion implements Mutations.Change<ConfigDeleteResponse> {
     /** One entry to delete. */
     record Item(EntryName name, ConfigDeletion wanted) {}

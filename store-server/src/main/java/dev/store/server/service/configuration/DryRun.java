@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** A publication that is only tried: every check is made, and the answer says what would change. */
+/** A dry run of a publication: runs every check and returns the diff, without writing. */
 final class DryRun {
     private final ConfigParts parts;
     private final Release.Order order;

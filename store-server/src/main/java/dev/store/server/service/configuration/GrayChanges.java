@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 
-/** Gray releases: begun or changed, promoted, aborted. */
+/** Starts, updates, promotes and aborts canary releases. */
 final class GrayChanges {
     private final ConfigParts parts;
 

@@ -20,7 +20,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** JSON, strictly. */
+/** Parses and writes strict JSON within the content limits. */
 final class JsonContent {
     static final StreamReadConstraints CONSTRAINTS = StreamReadConstraints.builder()
             .maxNestingDepth(Limits.CONFIG_CONTENT_DEPTH)

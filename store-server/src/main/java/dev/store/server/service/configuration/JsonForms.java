@@ -12,8 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Contents as JSON. The newest are kept up to a number of bytes, so that a thousand followers of an entry, told of a new
- * version at the same moment, do not parse it a thousand times. Thread-safe.
+ * A size-bounded LRU cache of content converted to JSON, so that a new version is not parsed once for each subscriber.
+ * Thread-safe.
  */
 final class JsonForms {
     private static final long HELD_BYTES = 16L << 20;

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What must hold before a version of an entry is made, and which old ones go with it. */
+/** Validates a new version of an entry before publication, and selects the old versions that retention deletes. */
 final class Judge {
     /** Versions that one change of an entry removes at most, so that it stays small after retention was shortened. */
     private static final int MAX_FORGOTTEN = 100;

@@ -19,11 +19,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes records by what is read of them: plans a transaction that demands what was read, proposes it, and plans anew if
- * something has come between, all under one operation id, so that at most one attempt takes effect.
+ * Runs a read-modify-write with optimistic concurrency: it plans a transaction that is conditional on what was read,
+ * proposes it, and plans again after a conflict. All attempts share one operation id, so at most one takes effect.
  *
- * <p>The first plan is made from the view as it is; only a plan that fails, or changes nothing, is made again from a view
- * that is fresh. So the usual change costs no round of messages beside its own.
+ * <p>The first plan uses the local view. The view is refreshed only if that plan fails or changes nothing, so the usual
+ * write needs no extra round trip.
  */
 final class Mutations {
     private static final int MAX_ATTEMPTS = 100;

@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Asks all members at the same time which of their subscribers run which version. */
+/** Collects the rollout status of an entry from all members in parallel: which subscriber runs which version. */
 final class ReceiptSurvey extends ConfigPeerGrpc.ConfigPeerImplBase {
     private final Replica replica;
     private final Records records;

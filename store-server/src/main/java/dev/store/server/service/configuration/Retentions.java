@@ -9,7 +9,7 @@ import dev.store.raft.v1.ConfigPolicyRecord;
 import dev.store.server.core.records.RecordCommand;
 import java.util.concurrent.CompletableFuture;
 
-/** How long versions are kept: said here, done by the next publication of each entry. */
+/** Stores the retention policy of an entry or group. The next publication of each entry applies it. */
 final class Retentions {
     private final ConfigParts parts;
 

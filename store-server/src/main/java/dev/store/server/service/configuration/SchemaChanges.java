@@ -29,7 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 
-/** Schemas: attached, detached, listed. */
+/** Attaches, detaches and lists schemas. */
 final class SchemaChanges {
     private static final int MAX_VIOLATIONS = 100;
 

@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A search through the newest contents, which ends at whichever bound it meets first and says where to go on. */
+/** A paginated search of the newest content. It stops at the first limit that it reaches, and returns a cursor. */
 final class Search {
     private static final long MAX_BYTES = 64L << 20;
     private static final long MAX_NANOS = Duration.ofSeconds(2).toNanos();

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Reads configuration from one view of the keyspace: what the view in memory does not hold, and all that is old. */
+/** Reads configuration from one keyspace view: old versions, and content that the in-memory view does not hold. */
 final class Stored {
     private final KeyspaceView view;
     /** 0 for the view's own. */

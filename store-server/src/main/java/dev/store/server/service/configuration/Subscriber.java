@@ -18,7 +18,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** One subscription: who it is, what it follows, what waits for it, and what it is known to run. Thread-safe. */
+/**
+ * The state of one subscription: the instance, its entries, its pending changes and its acknowledged versions.
+ * Thread-safe.
+ */
 final class Subscriber {
     /** Changes of one revision that this subscriber follows. */
     record Batch(long revision, List<EntryState> states) {}

@@ -15,8 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subscribers of this member by what they follow. The thread of the feed only hands over; what each subscriber makes of
- * it happens on threads of its own.
+ * Indexes this member's subscribers by entry and group. The feed thread only queues changes; other threads deliver
+ * them.
  */
 final class Subscriptions implements ConfigView.Listener {
     private final Map<EntryName, Set<Subscriber>> byEntry = new ConcurrentHashMap<>();

@@ -8,9 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The numbers of an entry's versions. They follow one another, but leap at the first version after a restore from a
- * backup: subscribers may have lived through it, and know versions that the backup does not hold by the numbers that
- * would come next.
+ * The version numbers of an entry. They are consecutive, except for a jump after a restore from a backup: running
+ * subscribers may know later versions that the backup lacks, and those numbers must not be reused.
  */
 final class VersionNumbers {
     private final long last;

@@ -8,8 +8,8 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 
 /**
- * A number that is shown as it was written: the version 1.10 is not 1.1, nor the price 100000000.00 the number 1.0E8.
- * Jackson asks a decimal for its text wherever it shows one.
+ * A decimal that keeps its original spelling, so that 1.10 does not become 1.1, nor 100000000.00 become 1.0E8. Jackson
+ * writes a decimal by calling {@code toString}.
  */
 final class WrittenNumber extends BigDecimal {
     private static final long serialVersionUID = 1L;

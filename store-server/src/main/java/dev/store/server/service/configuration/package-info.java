@@ -1,6 +1,6 @@
 /**
- * Configuration: entries with typed content and their versions, schemas, gray releases, placeholders, and subscribers with
- * their receipts. A translator over records of the keyspace (docs/adr/0008-faces-on-records.md).
+ * The configuration service: versioned entries, schemas, canary releases, placeholders, subscriptions and rollout
+ * status. All replicated state is stored as records in the keyspace (ADR 0008).
  */
 @NullMarked
 package dev.store.server.service.configuration;

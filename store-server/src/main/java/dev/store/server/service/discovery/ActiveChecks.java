@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does this member's part of the active checks. Who does which follows from who is alive; members that see that
- * differently for a moment do a check twice, or late, which harms nothing.
+ * Runs this member's share of the active health checks, which are assigned among the reachable members. While members
+ * disagree about who is reachable, a check may run twice or late, which is harmless.
  */
 final class ActiveChecks {
     private static final Caller JOB = Caller.job("checks");

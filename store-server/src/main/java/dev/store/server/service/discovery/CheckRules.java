@@ -7,7 +7,7 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
-/** Refuses registrations whose active checks this cluster would not do. */
+/** Rejects registrations whose active health checks this member's settings do not allow. */
 final class CheckRules {
     private final ChecksSettings settings;
 

@@ -15,7 +15,7 @@ import dev.store.raft.v1.CheckRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Finds checks of instances, and cuts what they say. */
+/** Static functions that look up check states, and truncate or redact them. */
 final class CheckStates {
     private CheckStates() {}
 

@@ -49,7 +49,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The calls of {@code store.v1.Discovery}, less those whose answers are encoded before. */
+/** The {@code store.v1.Discovery} service: validates requests, and serves registrations, heartbeats and queries. */
 final class DiscoveryService {
     /** Each of them may name many instances. */
     private static final int HEARTBEATS_AT_ONCE = 16;

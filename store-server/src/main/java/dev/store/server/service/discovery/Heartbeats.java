@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Takes signs of life. While an instance lives, one is a renewal of its lease, which the leader keeps in memory; only a
- * lapsed instance costs a command.
+ * Processes instance heartbeats. A heartbeat normally renews a lease in the leader's memory; only reviving an expired
+ * instance needs a log entry.
  */
 final class Heartbeats {
     private static final int ATTEMPTS = 3;

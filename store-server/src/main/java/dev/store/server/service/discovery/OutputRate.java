@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Bounds how often a mere change of what a check says is written: outputs often hold times or counters, and would turn
- * each look at an instance into a log entry. A new status is always written. The newest output that came too soon waits here
+ * Throttles writes of a check's output while its status is unchanged. Outputs often contain times or counters, and
+ * would otherwise cause a log entry for each probe. A new status is always written. The newest throttled output is kept
  * until it may be written.
  */
 final class OutputRate {

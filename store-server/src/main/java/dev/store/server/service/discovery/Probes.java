@@ -32,8 +32,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * Looks at instances over the network, once for each call. It connects to nothing but allowed addresses: a name is
- * resolved first, and it is the resolved address that is judged and connected to.
+ * Runs single HTTP, TCP and gRPC health probes. A host name is resolved first, and the probe connects to the resolved
+ * address only if that address is allowed.
  */
 final class Probes {
     /** What was found. */

@@ -3,11 +3,11 @@ package dev.store.server.service.discovery;
 import dev.store.api.v1.ServicePolicy;
 
 /**
- * Decides when so many instances of a service have failed that it is likelier that something else is wrong, such as the
- * network between them and the cluster: it is better then to call instances that may be well than none.
+ * The panic threshold (Envoy), or self-preservation (Eureka), of a service. When nearly all instances fail, the cause
+ * is probably elsewhere, such as the network, and calling possibly healthy instances is better than calling none.
  *
- * <p>The default threshold, 30 %, lets a service lose one or two of three instances without protection, so that callers
- * never try dead ones in everyday failures, and protects it when it has lost nearly all.
+ * <p>With the default of 30 %, a service can lose two of three instances without protection, so callers are not sent to
+ * dead instances in ordinary failures.
  */
 final class Protection {
     static final int DEFAULT_PERCENT = 30;

@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * On the leader, notes since when instances have been without sign of life, and removes those that were critical for too
- * long. Its clock is monotonic and starts anew with each leadership: a removal may come late, never early. Each removal
- * is guarded by the revisions of what was seen, so that an instance that has come back meanwhile stays.
+ * A leader-only job that records when heartbeats expired, and removes instances that have been critical for too long.
+ * Its monotonic clock restarts with each term, so a removal may be late but never early. Each removal is conditional on
+ * the revisions that were read, so an instance that has recovered stays.
  */
 final class Reaper {
     /** Time without heartbeat of an ephemeral instance that names none. */

@@ -31,7 +31,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What changes services: each change is one command, guarded by what was read where it depends on it. */
+/**
+ * Performs the writes of the service registry. Each is one command, with optimistic concurrency where it depends on a
+ * read.
+ */
 final class Registry {
     private static final SecureRandom IDS = new SecureRandom();
     private static final int TRIES = 5;

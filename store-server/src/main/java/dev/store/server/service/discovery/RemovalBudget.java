@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Bounds how fast the instances of a service are removed: a tenth of them in a second, at least one a second. So a
- * mistake that makes all look dead empties nothing before somebody can look.
+ * Limits the removal rate of a service's instances to a tenth of them per second, and at least one. A fault that makes
+ * all instances look dead therefore cannot empty the service at once.
  */
 final class RemovalBudget {
     private static final double SHARE_PER_SECOND = 0.1;

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Tells which results of checks do not hold any more when an instance is registered again: those of checks that are gone or
- * look elsewhere now, and all of them if another process has taken the place of the one before.
+ * Finds the check results that become stale when an instance is registered again: those of removed or changed checks,
+ * and all of them if another process has replaced the instance.
  */
 final class ResultsThatStay {
     private ResultsThatStay() {}

@@ -20,8 +20,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch of services: remembers which snapshot of each service it has sent, and when the connection takes more sends
- * what leads from there to the present one. So a slow watcher holds old snapshots, and no queue that could grow.
+ * One watch of services. It remembers the last snapshot that it sent of each service, and sends the difference to the
+ * current one when the connection is writable. A slow watcher therefore holds old snapshots, but no growing queue.
  */
 final class ServiceWatch extends AnswerStream<ByteString> {
     /** After so many messages others get their turn on the thread. */

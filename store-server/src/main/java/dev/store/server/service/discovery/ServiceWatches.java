@@ -23,8 +23,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All watches of services of this member. The thread of the view only notes what has changed; who is to be told is found
- * on another thread, and each watch writes on its own turn, so that nobody waits for a slow one.
+ * Fans out service changes to this member's watches. The view thread only records the changed services, another thread
+ * finds the affected watches, and each watch writes in its own task, so a slow watcher delays no other.
  */
 final class ServiceWatches implements KnownServices.Changes {
     private record Place(String namespace, @Nullable String service) {}

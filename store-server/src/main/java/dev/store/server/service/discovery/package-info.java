@@ -1,6 +1,6 @@
 /**
- * Services: instances and their health as records, seen through a view in memory, and kept in order by the leader. See
- * docs/guides/services.md for what is promised.
+ * Service discovery: instances and their health, stored as records and served from an in-memory view. See
+ * docs/guides/services.md for the guarantees.
  */
 @NullMarked
 package dev.store.server.service.discovery;

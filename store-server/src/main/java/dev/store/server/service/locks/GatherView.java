@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Barriers and latches as far as this member has applied them; wakes those who wait for something to become of one. */
+/** The in-memory view of barriers and latches. It wakes the calls that wait for their state to change. */
 final class GatherView implements RecordView {
     private final Object monitor = new Object();
     private Map<LockId, Gathering> gatherings = new HashMap<>();

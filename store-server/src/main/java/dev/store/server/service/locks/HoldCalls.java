@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** What the holder of a lock may do with it. */
+/** Serves the requests of a lock holder: unlock, renew and proclaim. */
 final class HoldCalls {
     private final LockParts parts;
     private final LockReads reads;

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Questions about locks. */
+/** Serves the read-only lock requests: verify, describe and list. */
 final class LockReads {
     private final LockParts parts;
 

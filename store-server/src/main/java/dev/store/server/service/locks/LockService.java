@@ -23,7 +23,7 @@ import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 
-/** The service of locks and coordination: checks requests, and hands them to who answers them. */
+/** The {@code store.v1.Locks} service: validates requests and dispatches them. */
 final class LockService implements BindableService {
     private final LockParts parts;
     private final ObserveStreams observers;

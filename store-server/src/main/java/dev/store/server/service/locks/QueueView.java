@@ -23,11 +23,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queues of all locks, as far as this member has applied them: knows whom of those who wait here a change has served,
- * and wakes exactly these.
+ * The in-memory view of all lock queues. It wakes exactly those local waiters whose entry is granted or removed.
  *
- * <p>What it says may be overtaken by what other members have applied. Whoever is woken must ask the keyspace whether the
- * entry still holds.
+ * <p>The view may be stale, so a woken call must confirm in the keyspace that its entry still holds the lock.
  */
 final class QueueView implements RecordView {
     /** What became of an entry that is waited for. */

@@ -9,7 +9,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** The calls of this member that wait, their number, and their clock. */
+/** Tracks and limits this member's waiting calls, and schedules their timeouts. */
 final class Waits {
     private final ScheduledExecutorService timer;
     private final Set<WaitingCall<?>> underWay = ConcurrentHashMap.newKeySet();

@@ -1,6 +1,6 @@
 /**
- * Locks, semaphores, elections, barriers and latches: records of queues and parties, and the calls that wait for their
- * turn. Who holds is decided by the records alone; the views in memory only know whom to wake.
+ * Locks, semaphores, elections, barriers and latches. The records alone decide who holds a lock; the in-memory views
+ * only find the calls to wake.
  */
 @NullMarked
 package dev.store.server.service.locks;

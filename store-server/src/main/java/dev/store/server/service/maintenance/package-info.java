@@ -1,4 +1,4 @@
-/** What looks after the cluster: its members, its state, snapshots of it. */
+/** Cluster administration: membership, status, hashes and snapshots. */
 @NullMarked
 package dev.store.server.service.maintenance;
 

@@ -7,7 +7,7 @@ import dev.store.server.core.quota.QuotaView;
 import dev.store.server.core.records.RecordView;
 import java.util.List;
 
-/** How much namespaces may have. */
+/** The server module for namespace quotas. */
 public final class QuotaModule implements ServerModule {
     private final QuotaView view = new QuotaView();
 

@@ -1,4 +1,4 @@
-/** The service that says how much namespaces may have. */
+/** The service that sets and lists namespace quotas. */
 @NullMarked
 package dev.store.server.service.quota;
 

@@ -1,4 +1,4 @@
-/** Traffic policies: told, followed and explained. What they say is read beneath, in {@code steering}. */
+/** The traffic policy service: get, watch and explain. The policy model is in {@code core.traffic}. */
 @NullMarked
 package dev.store.server.service.traffic;
 

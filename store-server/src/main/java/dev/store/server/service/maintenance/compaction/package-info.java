@@ -1,4 +1,4 @@
-/** Forgets old history by itself. */
+/** Automatic compaction of the MVCC history. */
 @NullMarked
 package dev.store.server.service.maintenance.compaction;
 
