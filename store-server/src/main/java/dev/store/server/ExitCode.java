@@ -2,7 +2,7 @@ package dev.store.server;
 
 import dev.store.raft.ReplicaException;
 
-/** How the process ends; docs/operations/cluster.md says what to do about each. */
+/** How the process ends; docs/operations/troubleshooting.md says what to do about each. */
 enum ExitCode {
     /** Stopped on request, or only printed something. */
     OK(0, "stopped on request"),

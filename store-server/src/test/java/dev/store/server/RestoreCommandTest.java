@@ -61,7 +61,7 @@ class RestoreCommandTest {
         }
     }
 
-    /** Follows docs/operations/cluster.md with the settings file of docs/reference/settings.md. */
+    /** Follows docs/operations/backup.md with the settings file of docs/reference/settings.md. */
     @Test
     void aClusterWithoutWritesIsRestoredOntoANewVolumeWithTheDocumentedSettings() throws IOException {
         Path file = folder.resolve("backup.store");

@@ -75,9 +75,10 @@ public final class EntryUnderWay implements EntryGuard {
         }
         boolean again = position.index() == endedAt && entry.getWallTimeMs() == endedAtStamp;
         if (again) {
-            warnings.accept("applying log entry " + name(position, entry) + " again, during which this process ended "
-                    + (ends == 1 ? "last time" : "the last " + ends + " times") + ": " + describe(entry)
-                    + "; if it ends once more, see \"Crash loop on a bad log entry\" in docs/operations/cluster.md");
+            warnings.accept(
+                    "applying log entry " + name(position, entry) + " again, during which this process ended "
+                            + (ends == 1 ? "last time" : "the last " + ends + " times") + ": " + describe(entry)
+                            + "; if it ends once more, see \"Crash loop on a bad log entry\" in docs/operations/troubleshooting.md");
         }
         write(position.index(), entry.getWallTimeMs(), again ? ends + 1 : 1);
         return true;
