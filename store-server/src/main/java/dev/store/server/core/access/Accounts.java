@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the records of users, roles, tokens and logins. Each node has one instance. */
 public final class Accounts {
-    /** Only changes of the same user or role get in each other's way. */
+    /** Only writes to the same user or role conflict. */
     private static final int ATTEMPTS = 20;
 
-    /** How often it is looked whether all members know users, and how long after one another. */
+    /** How many times the feature level is polled. */
     private static final int LOOKS = 16;
 
     private static final Executor LATER = CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS);
@@ -72,15 +72,15 @@ public final class Accounts {
         return renewal;
     }
 
-    /** Answers from users, roles and tokens as all members know them. */
+    /** Runs a linearizable read of users, roles and tokens. */
     public <T> CompletableFuture<T> read(Function<AccountView, T> read) {
         return reads.large(ReadOptions.getDefaultInstance(), view -> read.apply(new AccountView(view)));
     }
 
     /**
-     * Changes something for a caller, whose rights are held against it. If somebody else comes between, it is thought out anew.
+     * Runs a write with the caller's permissions, and plans it again after a conflict (optimistic concurrency).
      *
-     * @param plan says what is to be changed, or fails; may be asked several times
+     * @param plan adds the writes to the draft, or throws; may be called several times
      */
     public CompletableFuture<Changed> change(Caller caller, Consumer<AccountDraft> plan) {
         return attempt(caller, plan, ATTEMPTS);
@@ -118,7 +118,7 @@ public final class Accounts {
      */
     private record Planned(Command command, @Nullable CommandResult known) {}
 
-    /** What a command would have answered that changes nothing. */
+    /** The result that a command without changes would have had. */
     private static CommandResult unchanged(AccountDraft draft) {
         CommandResult.Builder result = CommandResult.newBuilder().setRevision(draft.revision());
         TxnResult.Builder txn = result.getTxnBuilder().setSucceeded(true);
@@ -140,8 +140,8 @@ public final class Accounts {
     }
 
     /**
-     * Members of an older version would not hold anybody against rights, so there is nobody to be stored before. In a cluster that
-     * was just started it takes a moment until all are known to be new enough.
+     * Waits until all members support access control, because older members would not enforce it. In a new cluster it
+     * takes a moment until all versions are known.
      */
     private CompletableFuture<?> demandLevel(int looks) {
         if (replica.featureLevel() >= FeatureLevel.ACCESS) {
@@ -153,7 +153,7 @@ public final class Accounts {
                     "some members do not know users and rights (expected: all of them with this version; see \"store"
                             + " status\")");
         }
-        // What all members know counts from the next entry of the log on; in a cluster that rests there is none.
+        // A new feature level takes effect with the next log entry, and an idle cluster writes none.
         return records.commit(RecordCommand.by(JOB).build()).thenComposeAsync(done -> demandLevel(looks - 1), LATER);
     }
 }

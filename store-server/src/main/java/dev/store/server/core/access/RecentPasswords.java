@@ -10,8 +10,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Passwords that were right lately, as a fast hash with a key that only this process knows and nobody stores. A fleet of services
- * that logs in again and again costs no more than its first login; whoever guesses pays in full each time.
+ * A cache of recently verified passwords, as HMACs under a key that exists only in this process's memory. Repeated
+ * logins of a fleet cost one slow hash, while every wrong guess pays the full cost.
  */
 final class RecentPasswords {
     private static final int MOST = 1_000;

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Deletes a role, after it was taken from everybody who has it: a role that is made later under its name is given to nobody by
- * that.
+ * Deletes a role after unassigning it from all users and tokens, so that a later role with the same name starts
+ * unassigned.
  */
 public final class RoleDeletion {
-    /** Together they are far smaller than an entry of the log may be. */
+    /** Keeps one transaction far below the size limit of a log entry. */
     private static final int AT_ONCE = 200;
 
     private final Accounts accounts;
@@ -27,7 +27,7 @@ public final class RoleDeletion {
         this.role = role;
     }
 
-    /** Does it. */
+    /** Runs the deletion, in several transactions if necessary. */
     public CompletableFuture<Changed> run() {
         if (BuiltInRoles.all().containsKey(role)) {
             throw RoleChange.builtIn(role);

@@ -1,6 +1,6 @@
 package dev.store.server.core.quota;
 
-/** Counts changes a second, and tells whether there may be one more. */
+/** A fixed-window limiter of writes per second. */
 final class ChangeRate {
     private static final long SECOND = 1_000_000_000;
 

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A namespace with limits, and what this member knows of its use. */
+/** A namespace with a quota, and its usage as this member tracks it. */
 final class Tenant {
     private final String namespace;
     private final LongSupplier nanoClock;

@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Tells what namespaces have. */
+/** Reports the quota and usage of namespaces. */
 public final class Uses {
     private final Quotas quotas;
 

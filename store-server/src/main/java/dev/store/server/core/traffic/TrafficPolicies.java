@@ -7,8 +7,8 @@ import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The policies of services, as the views in memory show them: of each the newest version, and a gray one. Whoever answers by them waits first
- * until the views are as fresh as he needs, see {@link dev.store.server.core.records.Records#fresh}.
+ * The in-memory traffic policies: for each service the newest version, and a canary version if there is one. A reader
+ * first waits until the views are fresh enough; see {@link dev.store.server.core.records.Records#fresh}.
  */
 public interface TrafficPolicies {
     /** The policy of a service; null if it has none. */
@@ -27,10 +27,10 @@ public interface TrafficPolicies {
         return gray != null && gray.rule().chooses(caller) ? gray.version() : policy(namespace, service);
     }
 
-    /** Tells somebody of all changes from now on. To be called before the node serves, never to be taken back. */
+    /** Adds a listener permanently. Call it before the node serves requests. */
     void listen(Listener listener);
 
-    /** Is told, on the thread that feeds the views, what has changed; must only hand over. */
+    /** Receives changes on the feed thread, and must not block. */
     interface Listener {
         /** The policy of the service, or of a service that it leads to, has changed. The views show the change. */
         void changed(String namespace, String service);

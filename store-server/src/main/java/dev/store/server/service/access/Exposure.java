@@ -38,12 +38,12 @@ final class Exposure implements Runnable {
         try {
             return !InetAddress.getByName(port.host()).isLoopbackAddress();
         } catch (UnknownHostException e) {
-            // Then it cannot be opened either.
+            // The node cannot listen on such an address either.
             return false;
         }
     }
 
-    /** What is open; nothing on a node that only its own machine reaches. */
+    /** The warnings; empty if the node listens on loopback only. */
     List<String> problems() {
         List<String> problems = new ArrayList<>();
         if (ports.isEmpty()) {
@@ -61,7 +61,7 @@ final class Exposure implements Runnable {
         return problems;
     }
 
-    /** Logs what has changed. */
+    /** Logs new warnings. */
     @Override
     public void run() {
         List<String> present = problems();

@@ -23,7 +23,7 @@ final class Refusals implements Gate.Observer {
     private final LongAdder count = new LongAdder();
     private final LongSupplier nanos;
 
-    /** When somebody was told of last. Guarded by itself. */
+    /** When each caller and method was last logged. Guarded by itself. */
     private final Map<Told, Long> told = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 

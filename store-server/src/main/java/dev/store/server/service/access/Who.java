@@ -31,12 +31,12 @@ final class Who {
         this.headers = headers;
     }
 
-    /** The name by which a caller is known, also if it has proved nothing. */
+    /** The caller's principal, or the anonymous user if it has not authenticated. */
     static String name(Caller caller) {
         return caller.principal().isEmpty() ? AccessTable.ANONYMOUS : caller.principal();
     }
 
-    /** Whether somebody asks about itself. */
+    /** Whether the request is about the caller itself. */
     static boolean isSelf(Caller caller, String principal) {
         return principal.isEmpty() || principal.equals(name(caller));
     }
@@ -102,7 +102,7 @@ final class Who {
         }
     }
 
-    /** Who proves nothing needs no record. */
+    /** Fails unless the principal exists. The anonymous user needs no record. */
     private static void demandKnown(AccessTable table, String principal) {
         if (principal.startsWith(AccessTable.PROVIDER_PREFIX)) {
             throw AccountRules.invalid(

@@ -52,7 +52,7 @@ final class AuditLog implements AutoCloseable {
         }
     }
 
-    /** What people must know of it. */
+    /** The problem to report in the node's status, if any. */
     Optional<String> problem() {
         long count = lost.get();
         String why = failure;
@@ -114,7 +114,7 @@ final class AuditLog implements AutoCloseable {
         }
     }
 
-    /** Writes what is there, for at most some seconds. */
+    /** Flushes the queue, waiting at most a few seconds. */
     @Override
     public void close() {
         closed = true;

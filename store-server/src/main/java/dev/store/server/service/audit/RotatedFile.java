@@ -69,7 +69,7 @@ final class RotatedFile implements AutoCloseable {
 
     private FileChannel open() throws IOException {
         FileChannel open = channel;
-        // Somebody may have moved it away.
+        // An external tool may have moved the file.
         if (open != null && Files.exists(file)) {
             return open;
         }

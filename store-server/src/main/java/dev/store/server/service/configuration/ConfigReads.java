@@ -117,10 +117,10 @@ final class ConfigReads {
         return number == 0 ? null : stored.version(name, number);
     }
 
-    /** Whoever wrote a placeholder may see more than who reads it. */
+    /** Resolves placeholders with the reader's permissions, which may be narrower than the author's. */
     private ConfigEntry resolved(Stored stored, EntryName name, ConfigEntry entry, Instance reader, Caller caller) {
         Placeholders placeholders = new Placeholders(name.namespace(), other -> {
-            // Before it is looked for, as nobody else may know either whether it exists.
+            // Check before the lookup, so that the error does not reveal whether the entry exists.
             parts.gate().require(caller, ConfigGrpc.getGetMethod().getFullMethodName(), ConfigRules.toRead(other));
             ConfigRecord record = stored.find(other).orElse(null);
             return record == null ? null : meant(stored, other, record, reader);
@@ -267,7 +267,7 @@ final class ConfigReads {
         long newest = record.getNewestVersion();
         long to = request.hasContent() ? 0 : request.getToVersion() == 0 ? newest : request.getToVersion();
         if (to == 0 && !request.hasContent()) {
-            // Only released to a few so far.
+            // The entry has only a canary version so far.
             throw Stored.notFound(name);
         }
         long from = request.getFromVersion() != 0

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 final class ConfigRules {
     private static final AccessKind KIND = AccessKind.ACCESS_KIND_CONFIGURATION;
 
-    /** Whoever only tries is shown how the present contents differ. */
+    /** A dry run returns a diff against the current content, so it also requires read permission. */
     static final Rule<ConfigPublishRequest> PUBLISH = new Rule<>(
             (rights, caller, request) -> {
                 for (ConfigDraft draft : request.getDraftsList()) {
@@ -64,27 +64,27 @@ final class ConfigRules {
 
     private ConfigRules() {}
 
-    /** To see one entry. */
+    /** Requires read permission on one entry. */
     static <Q> Rule<Q> read(Function<Q, ConfigKey> key) {
         return Rule.read(KIND, request -> entry(key.apply(request)));
     }
 
-    /** To see one entry that a request does not name itself. */
+    /** The read permission for an entry that a request refers to indirectly. */
     static Demand toRead(EntryName name) {
         return Demand.read(KIND, name.namespace(), NameSpan.of(name.group() + "/" + name.name()));
     }
 
-    /** To see those of a group, or of all groups if it is empty. */
+    /** Requires read permission on a group, or on all groups if the group is empty. */
     static <Q> Rule<Q> readGroup(Function<Q, String> group) {
         return Rule.read(KIND, request -> group(group.apply(request), ""));
     }
 
-    /** To change one entry. */
+    /** Requires write permission on one entry. */
     static <Q> Rule<Q> write(Function<Q, ConfigKey> key) {
         return Rule.write(KIND, request -> entry(key.apply(request)));
     }
 
-    /** To say how an entry, or all of a group, are kept. */
+    /** Requires manage permission on an entry or a whole group. */
     static <Q> Rule<Q> manage(Function<Q, String> group, Function<Q, String> name) {
         return Rule.manage(KIND, request -> {
             String named = name.apply(request);
@@ -92,7 +92,7 @@ final class ConfigRules {
         });
     }
 
-    /** Entries of a group whose names begin with something. */
+    /** The entries of a group that have a name prefix. */
     static NameSpan group(String group, String namePrefix) {
         return group.isEmpty() ? NameSpan.ALL : NameSpan.prefix(ByteString.copyFromUtf8(group + "/" + namePrefix));
     }

@@ -7,17 +7,16 @@ import dev.store.server.core.canary.Instance;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where an entry stands at a revision.
+ * The state of an entry at one revision.
  *
- * @param name its name
- * @param record where it stands, as stored
- * @param modRevision revision at which that was last put
- * @param newest the newest version, which may be a deletion; null if the entry was only released to a few yet
- * @param gray the gray version; null if no gray release is under way
- * @param grayRecord the gray release, as stored; null if none is under way
- * @param grayModRevision revision at which that was last put; 0 if none is under way
- * @param rule whom the gray release chooses; null if none is under way
- * @param revision revision of the last change of any of these
+ * @param record the stored entry record
+ * @param modRevision the revision at which that record was last written
+ * @param newest the newest version, which may be a deletion; null if there is only a canary version
+ * @param gray the canary version; null without a canary release
+ * @param grayRecord the stored canary release, or null
+ * @param grayModRevision the revision at which that record was last written, or 0
+ * @param rule selects the canary instances; null without a canary release
+ * @param revision the revision of the last change to any of these
  */
 record EntryState(
         EntryName name,
@@ -30,12 +29,12 @@ record EntryState(
         @Nullable GrayRule rule,
         long revision) {
 
-    /** That of an entry that never was, as far as is known here. */
+    /** The state of an entry that this member has never seen. */
     static EntryState none(EntryName name) {
         return new EntryState(name, ConfigRecord.getDefaultInstance(), 0, null, null, null, 0, null, 0);
     }
 
-    /** The version that an instance is meant to see; null if the entry does not exist for it yet. */
+    /** The version that an instance should get; null if the entry does not exist for it yet. */
     @Nullable
     EntryVersion meantFor(Instance instance) {
         GrayRule chooses = rule;

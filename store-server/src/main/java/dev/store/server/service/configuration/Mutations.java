@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Mutations {
     private static final int MAX_ATTEMPTS = 100;
-    /** From this attempt on there are pauses: who is farther from the leader would never come first otherwise. */
+    /** Backoff starts with this attempt. Without it, a member far from the leader would lose every race. */
     private static final int FIRST_PAUSE = 4;
 
     private static final int LONGEST_PAUSE_MILLIS = 60;
@@ -36,10 +36,10 @@ final class Mutations {
             .build();
 
     /**
-     * What one attempt would do: propose a command, or nothing.
+     * The outcome of planning one attempt.
      *
-     * @param command the command; null if nothing is to be changed
-     * @param unchanged the answer if nothing is to be changed; null if something is
+     * @param command the command to propose; null if nothing changes
+     * @param unchanged the response if nothing changes; otherwise null
      */
     record Plan<T>(
             @Nullable RecordCommand command, @Nullable T unchanged) {
@@ -52,14 +52,12 @@ final class Mutations {
         }
     }
 
-    /** A change that somebody asked for. */
+    /** A write that a client requested. */
     interface Change<T> {
-        /**
-         * Plans from what the views show at this revision, or at a later one; fails with what is wrong with the request.
-         */
+        /** Plans the write from views that show at least this revision. Fails if the request is invalid. */
         CompletableFuture<Plan<T>> plan(long revision);
 
-        /** The answer, from the result of a planned command alone: a repeated operation gets the result of then. */
+        /** Builds the response from the result alone, because an idempotent retry gets the stored result. */
         T answer(CommandResult result);
     }
 
@@ -69,7 +67,7 @@ final class Mutations {
         this.records = records;
     }
 
-    /** Runs a change that a caller asks for. */
+    /** Runs a write on behalf of a caller. */
     <T> CompletableFuture<T> run(Caller caller, Change<T> change) {
         return new Run<>(caller, change).attempt(1, false, AS_IT_IS);
     }
@@ -89,7 +87,7 @@ final class Mutations {
             this.change = change;
         }
 
-        /** What is refused, or left alone, is so because of a fresh state. */
+        /** A request is rejected, or found to change nothing, only on the basis of a fresh view. */
         CompletableFuture<T> attempt(int number, boolean fresh, ReadOptions freshness) {
             return records.fresh(freshness).thenCompose(this::planAt).thenCompose(planned -> {
                 if (planned.command() != null) {
@@ -162,9 +160,9 @@ final class Mutations {
         }
 
         /**
-         * Before a change is refused for what the state is, or found to change nothing: if it was made before under the same
-         * operation id, the state is what it is because of it, and the caller gets the answer of then. Asked with a
-         * transaction that never holds.
+         * Looks up the result of an earlier attempt with the same operation id, using a transaction whose condition
+         * never holds. That attempt may have caused the very state for which the write would now be rejected or
+         * skipped. The caller must then get the original response.
          */
         private CompletableFuture<Optional<T>> earlier() {
             if (caller.operation() == null) {

@@ -17,19 +17,21 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/** Services and their instances. */
+/** The server module for service discovery. */
 public final class DiscoveryModule implements ServerModule {
     private final ServiceWatches watches;
     private final ServiceView view;
     private final NameLookups names = new NameLookups(InetAddress::getAllByName, System::nanoTime);
 
-    /** @param executor runs the turns of watches */
+    /**
+     * @param executor runs the tasks of watches
+     */
     public DiscoveryModule(Executor executor) {
         watches = new ServiceWatches(executor);
         view = new ServiceView(watches);
     }
 
-    /** Services and their instances, for other faces. */
+    /** A read-only view of services and instances for other modules. */
     public KnownServices known() {
         return new SharedServices(view);
     }

@@ -53,9 +53,9 @@ final class Registry {
     }
 
     /**
-     * What a check found.
+     * The result of a health check.
      *
-     * @param byOwner whether the owner of the instance says so, and not a member that looked
+     * @param byOwner whether the instance's owner reported it, rather than a member's probe
      */
     record CheckResult(String check, HealthStatus status, String output, boolean byOwner) {}
 
@@ -135,7 +135,9 @@ final class Registry {
                 .build();
     }
 
-    /** @param registration takes out the instance only as long as it is that one; empty means whoever's it is */
+    /**
+     * @param registration removes the instance only if it belongs to this registration; empty matches any
+     */
     CompletableFuture<CommandResult> deregister(Caller caller, InstanceKey key, String registration) {
         return registration.isEmpty()
                 ? records.commitAndShow(removal(caller, key, view.find(caller.namespace(), key))
@@ -152,12 +154,12 @@ final class Registry {
         boolean own = live != null && live.isOf(registration);
         RecordCommand command = removal(caller, key, live).whenModifiedAt(key.instanceRecord(), revision);
         if (!own) {
-            // Asked all the same, in vain: an earlier attempt of the same operation may have taken effect.
+            // Propose a command that cannot succeed, to get the result of an earlier attempt of the same operation.
             command.whenPresent(key.instanceRecord()).whenMissing(key.instanceRecord());
         }
         boolean last = number >= (own ? TRIES : 2);
         if (last) {
-            // A registration that is still on its way must not come after the answer that there is none.
+            // A registration that is still in flight must not take effect after the not-found response.
             command.lastAttempt();
         }
         return records.commitAndShow(command.build())
@@ -175,7 +177,7 @@ final class Registry {
         return removal(command, key);
     }
 
-    /** Removes all records of an instance, and leaves a trace of when. */
+    /** Deletes all records of an instance, and touches the service record to note the revision. */
     static RecordCommand removal(RecordCommand command, InstanceKey key) {
         return deleteRecords(command, key).touch(key.serviceRecord());
     }
@@ -193,7 +195,8 @@ final class Registry {
                         live -> {
                             demand(live, change.getRef().getRegistration());
                             if (change.hasWeight() && change.getWeight() == 0) {
-                                // It would mean 100, and whoever says it means the opposite.
+                                // A weight of 0 would select the default of 100, the opposite of what the caller
+                                // intends.
                                 throw InstanceRequests.invalid(
                                         "weight", "0", "1 to " + Limits.INSTANCE_WEIGHT + "; drain keeps callers away");
                             }
@@ -231,9 +234,9 @@ final class Registry {
     }
 
     /**
-     * Writes the result of a check if it says something new: another status at once, another output only now and then.
+     * Writes a check result if it is new. A status change is written at once; output changes are throttled.
      *
-     * @param registration whose instance is meant; empty means whoever's
+     * @param registration the registration that the instance must belong to; empty matches any
      * @return the result of the command; empty if nothing had to be written
      */
     CompletableFuture<Optional<CommandResult>> report(
@@ -279,7 +282,7 @@ final class Registry {
         }
         if (same && !outputs.mayWrite(id)) {
             if (result.byOwner()) {
-                // Members look again and again, owners may have said it once for all.
+                // A probe will run again, but an owner may report this output only once.
                 outputs.later(id, () -> reportLate(caller.with(null), id, result, written));
             }
             return Optional.empty();
@@ -287,7 +290,7 @@ final class Registry {
         CheckRecord value = CheckStates.next(known, result.status(), output);
         ByteString record = live.key().checkRecord(check);
         RecordCommand command = RecordCommand.by(caller)
-                // What was found of the instance before must not be said of the one that has taken its place.
+                // A result for the previous instance must not be applied to its replacement.
                 .whenModifiedAt(live.key().instanceRecord(), live.state().getModRevision())
                 .whenModifiedAt(record, written);
         if (ttlMs == 0) {
@@ -304,13 +307,13 @@ final class Registry {
         return Optional.of(command.build());
     }
 
-    /** Writes outputs that came too soon after others; to be called every second or so. */
+    /** Writes throttled outputs that are now due. Called about once a second. */
     void writeLateOutputs() {
         outputs.due().forEach(Runnable::run);
     }
 
     private void reportLate(Caller caller, CheckId id, CheckResult result, long written) {
-        // Unless the check has said something else since, perhaps by way of another member.
+        // Skip the write if the check has a newer result, perhaps through another member.
         var unused = attempt(
                 caller,
                 id.instance(),
@@ -346,8 +349,8 @@ final class Registry {
     }
 
     /**
-     * Reads an instance, builds a command of it, and does both again if the instance has changed meanwhile. The first
-     * attempt reads what this member knows, the others what the cluster knows.
+     * Reads an instance and commits a command built from it, retrying on conflict (optimistic concurrency). The first
+     * attempt uses the local view; later ones wait for a linearizable read.
      *
      * @return the result of the command; empty if none was needed
      */
@@ -364,7 +367,7 @@ final class Registry {
         try {
             command = build.apply(live);
         } catch (StoreException e) {
-            // What this member knows may be old.
+            // The local view may be stale.
             return number > 1 ? CompletableFuture.failedFuture(e) : again(caller, key, build, number);
         }
         if (command.isEmpty()) {

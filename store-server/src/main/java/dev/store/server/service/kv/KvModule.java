@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Keys, with leases and watches. */
+/** The server module for keys, leases and watches. */
 public final class KvModule implements ServerModule {
-    /** What a leader needs of the heap for one. */
+    /** The heap that the leader needs for one lease. */
     private static final long LEASE_BYTES = 400;
 
     private volatile @Nullable Replica replica;
@@ -66,7 +66,7 @@ public final class KvModule implements ServerModule {
         stop();
     }
 
-    /** What was announced before is written to watches first. */
+    /** Closes the watches after their pending events have been written. */
     @Override
     public void stop() {
         WatchService open = watch;

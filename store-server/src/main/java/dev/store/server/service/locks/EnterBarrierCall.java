@@ -19,11 +19,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call that enters a double barrier. The last party to come opens the barrier, by a record: so all know that they may
- * pass, whoever leaves meanwhile.
+ * One call that enters a double barrier. The last party to arrive opens the barrier by writing a record, so all parties
+ * pass even if one leaves at once.
  */
 final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
-    /** How long the call that counted all parties may take to open, before others do. */
+    /** How long the last party has to open the barrier before the other parties try. */
     private static final long HELP_NANOS = 1_000_000_000L;
 
     private final BarrierCommands.Party party;
@@ -72,7 +72,7 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
         Optional<KeyValue> open = LockOps.found(txn, 1);
         Optional<KeyValue> other = LockOps.found(txn, 2).or(() -> LockOps.found(txn, 3));
         if (own.isPresent() && open.isPresent()) {
-            // An earlier call of this party came in; nobody is told what this one's end would change.
+            // An earlier call of this party entered, and the barrier is already open.
             pass(result.getRevision());
         } else if (other.isPresent()) {
             String number = RecordKey.parts(other.get().getKey(), 2).get(1);
@@ -85,7 +85,7 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
         }
     }
 
-    /** Parties of the round before have not left yet. */
+    /** Waits until the parties of the previous round have left. */
     private void awaitClosed(long revision) {
         limitTime();
         CompletableFuture<Boolean> closed = parts.gatherings()
@@ -128,7 +128,7 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
         later(HELP_NANOS, this::openIfAllAreIn);
     }
 
-    /** As many parties as it takes to open, this one among them; none while there are fewer, or it is open. */
+    /** The parties needed to open the barrier, including this one; empty if there are too few or it is open. */
     private Map<ByteString, Long> counted(Gathering state) {
         Long own = state.parties.get(party.key());
         if (state.openSince != 0 || own == null || own != partyRevision || state.parties.size() < party.parties()) {
@@ -152,7 +152,7 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
 
     private record Standing(@Nullable KeyRecord party, boolean open, long revision) {}
 
-    /** Nobody passes whose lease has ended. */
+    /** Confirms the state with a linearizable read, so that a party whose lease has expired does not pass. */
     private void check() {
         then(
                 parts.records().reads().brief(ReadOptions.getDefaultInstance(), view -> {
@@ -202,7 +202,7 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
                         : Optional.empty());
     }
 
-    /** Whether the barrier had opened before the party could go out, so that the others count on it. */
+    /** Whether the barrier opened before the party could withdraw, so that the other parties count on it. */
     private static boolean isInside(TxnResult withdrawn, long revision) {
         return !withdrawn.getSucceeded()
                 && LockOps.found(withdrawn, 1).isPresent()

@@ -16,10 +16,10 @@ import dev.store.server.core.records.Maker;
  *
  * @param token its fencing token
  * @param queue which of the lock's queues it is in
- * @param leaseId lease that it ends with
- * @param sinceMs leader's time at which it was made, ms since 1970
- * @param revision revision of its last change
- * @param maker who asked for it
+ * @param leaseId the lease that it is attached to
+ * @param sinceMs the leader's time at its creation, in ms since 1970
+ * @param revision the revision of its last change
+ * @param maker the caller that created it
  */
 record Entry(
         long token,
@@ -31,7 +31,7 @@ record Entry(
         long revision,
         Maker maker) {
 
-    /** About what it needs of the heap. */
+    /** The estimated heap size. */
     int sizeBytes() {
         return 360 + owner.length() + value.size();
     }
@@ -55,7 +55,7 @@ record Entry(
                 Maker.of(stored, waiter.getPrincipal(), waiter.getFromAddress(), waiter.getFromInterface()));
     }
 
-    /** What is shown of it while it holds. */
+    /** The API form of an entry that holds the lock. */
     LockHolder holder() {
         return LockHolder.newBuilder()
                 .setOwner(owner)
@@ -71,7 +71,7 @@ record Entry(
                 .build();
     }
 
-    /** What is shown of it while it waits. */
+    /** The API form of a waiting entry. */
     LockWaiter waiter() {
         return LockWaiter.newBuilder()
                 .setOwner(owner)

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What is known of the barrier and of the latch of one name. */
+/** The state of the barrier and the latch that have one name. */
 final class Gathering {
     /** Revision of the last change that is shown here. */
     long revision;
@@ -18,9 +18,9 @@ final class Gathering {
     @Nullable
     Latch latch;
 
-    /** About what it needs of the heap; an empty one nothing. */
+    /** The estimated heap size; 0 if empty. */
     long sizeBytes() {
-        // Keys of parties are of one length, but for their owners.
+        // The keys of parties differ in length only by their owner.
         return isEmpty() ? 0 : 500 + parties.size() * 350L;
     }
 

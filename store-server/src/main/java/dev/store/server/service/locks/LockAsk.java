@@ -7,15 +7,14 @@ import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 
 /**
- * What somebody asks of a lock.
+ * A validated request to acquire a lock.
  *
- * @param caller who asks
- * @param queue the queue to stand in
- * @param leaseId lease of the entry
- * @param ttlMs if not 0, the lease is granted with this time to live together with the entry
- * @param waitMs longest wait; 0 tries once
- * @param value what the holder shows
- * @param call a random number of this call
+ * @param queue the queue to join
+ * @param leaseId the lease of the entry
+ * @param ttlMs if not 0, the lease is granted with this TTL together with the entry
+ * @param waitMs the timeout; 0 for a try-lock
+ * @param value the value that the holder publishes
+ * @param call a random id of this call
  */
 record LockAsk(
         Caller caller,
@@ -28,7 +27,7 @@ record LockAsk(
         ByteString value,
         long call) {
 
-    /** Whether the lease is granted together with the entry, and ends with it. */
+    /** Whether the lease is granted and revoked together with the entry. */
     boolean ownLease() {
         return ttlMs != 0;
     }

@@ -21,11 +21,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call that asks for a lock.
+ * One call that acquires a lock.
  *
- * <p>An entry belongs to the call that changed its owner record last. Only that call may be answered with a grant, and
- * only it may take the entry out again: so a call that was canceled on one member never takes away what another member
- * has granted to the caller's next attempt.
+ * <p>A queue entry belongs to the call that last wrote its owner record. Only that call may be granted the lock, and
+ * only that call may withdraw the entry. A call that is canceled on one member therefore never removes a lock that
+ * another member has granted to the client's retry.
  */
 final class LockCall extends WaitingCall<LockResponse> {
     private static final int ATTACH_TRIES = 8;
@@ -36,11 +36,11 @@ final class LockCall extends WaitingCall<LockResponse> {
     private volatile boolean keepsLease;
 
     /**
-     * Where the call stands.
+     * The call's position in the queue.
      *
-     * @param token token of the entry
-     * @param ownerRevision revision at which this call became the one that speaks for it
-     * @param mayWithdraw whether nobody can have been told that the entry holds
+     * @param token the entry's fencing token
+     * @param ownerRevision the revision at which this call became the entry's owner
+     * @param mayWithdraw whether it is certain that no client has been granted the entry
      */
     private record Place(long token, long ownerRevision, boolean mayWithdraw) {}
 
@@ -76,7 +76,7 @@ final class LockCall extends WaitingCall<LockResponse> {
                         ask.lock(),
                         queue -> queue.permits() == ask.queue().permits() && queue.holders() >= queue.permits());
         if (full) {
-            // Unless the owner holds one itself.
+            // The owner may already hold one of the permits.
             then(parts.records().reads().brief(ReadOptions.getDefaultInstance(), this::owner), owner -> {
                 if (owner == null) {
                     fail(tooLate());
@@ -101,7 +101,8 @@ final class LockCall extends WaitingCall<LockResponse> {
         }
         KeyValue owner = LockOps.found(txn, 2).orElseThrow();
         if (LockOps.owner(owner.getValue()).getCall() != ask.call()) {
-            // The kept answer to an earlier attempt of the same operation, whose call may be about to withdraw.
+            // This is the stored result of an earlier attempt of the same operation, whose call may be about to
+            // withdraw.
             attach(owner, 1, () -> fail(lost("it was taken out of the queue")));
             return;
         }
@@ -120,7 +121,7 @@ final class LockCall extends WaitingCall<LockResponse> {
         KeyValue owner = LockOps.found(txn, 0).orElse(null);
         Heads heads = Heads.of(txn, 1);
         if (owner != null) {
-            // Should the other call go before this one can speak for the entry, this one takes a place of its own.
+            // If the other call withdraws before this one owns the entry, this call joins the queue itself.
             attach(owner, 1, this::enter);
         } else if (heads.conflict(ask.queue()).isPresent()) {
             fail(mismatch(heads.conflict(ask.queue()).get()));
@@ -130,9 +131,9 @@ final class LockCall extends WaitingCall<LockResponse> {
     }
 
     /**
-     * Finds the entry of an earlier call of this owner, and speaks for it from now on.
+     * Takes ownership of the entry that an earlier call of this owner created.
      *
-     * @param gone what to do if the entry is taken out meanwhile
+     * @param gone runs if the entry is removed in the meantime
      */
     private void attach(KeyValue owner, int attempt, Runnable gone) {
         LockOwnerRecord found = LockOps.owner(owner.getValue());
@@ -144,7 +145,7 @@ final class LockCall extends WaitingCall<LockResponse> {
             speakFor(owner, attempt, gone);
             return;
         }
-        // Who only tries must not take the place of a call that waits.
+        // A try-lock must not displace a waiting call.
         then(
                 parts.records()
                         .reads()
@@ -197,7 +198,7 @@ final class LockCall extends WaitingCall<LockResponse> {
         });
     }
 
-    /** The caller cannot keep alive a lease whose id it will only learn with the answer. */
+    /** The client learns the lease id only from the response, so this member renews the lease while the call waits. */
     private void keepOwnLease() {
         if (ask.ownLease() && !keepsLease) {
             keepsLease = true;
@@ -206,21 +207,21 @@ final class LockCall extends WaitingCall<LockResponse> {
     }
 
     private void renewOwnLease() {
-        // A failure shows when the lease ends: the entry is then gone.
+        // A failure is noticed when the lease expires and the entry disappears.
         var unused = parts.replica()
                 .keepAlive(ask.lock().namespace(), java.util.List.of(ask.leaseId()))
                 .whenComplete((reply, failure) -> later(ask.ttlMs() * 1_000_000L / 3, this::renewOwnLease));
     }
 
-    /** What the keyspace says of the entry now. */
+    /** The current state of the entry in the keyspace. */
     private record Standing(@Nullable KeyRecord owner, boolean holds, long revision) {
-        /** Whether another call of the owner found that it holds before this one could be told. */
+        /** Whether a try-lock of the same owner found the lock held before this call was notified. */
         boolean isSharedByOwner() {
             return holds && owner != null && LockOps.owner(owner.value()).getFoundHolding();
         }
     }
 
-    /** Nobody is told of a grant before a majority has confirmed that the entry is still there. */
+    /** Grants the lock only after a linearizable read has confirmed that the entry still exists. */
     private void check() {
         Place standing = standing();
         then(
@@ -237,7 +238,7 @@ final class LockCall extends WaitingCall<LockResponse> {
                     } else if (now.holds) {
                         grant(now.revision);
                     } else {
-                        // An entry that does not hold yet was promised to nobody.
+                        // No client has been granted an entry that is still waiting.
                         stand(new Place(standing.token, standing.ownerRevision, true));
                         await();
                     }
@@ -280,7 +281,7 @@ final class LockCall extends WaitingCall<LockResponse> {
                 .thenApply(done -> Optional.empty());
     }
 
-    /** Ends a lease that was granted together with an entry; it may have ended by itself. */
+    /** Revokes a lease that was granted together with an entry. It may have expired already. */
     static CompletableFuture<?> endLease(LockParts parts, Caller caller, long leaseId) {
         return parts.records()
                 .commit(RecordCommand.by(caller.with(null)).revoke(leaseId).build())

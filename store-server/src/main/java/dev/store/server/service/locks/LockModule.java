@@ -10,13 +10,13 @@ import dev.store.server.core.records.RecordView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Locks and coordination. */
+/** The server module for locks and coordination. */
 public final class LockModule implements ServerModule {
     private final QueueView queues = new QueueView();
     private final GatherView gatherings = new GatherView();
     private volatile @Nullable Open open;
 
-    /** The callers of this member who wait or follow something. */
+    /** This member's waiting calls and observers. */
     private record Open(Waits waits, ObserveStreams observers) {}
 
     @Override
@@ -45,7 +45,7 @@ public final class LockModule implements ServerModule {
         queues.measure(figures);
     }
 
-    /** A grant would not be seen here. The places are kept, and found at the next member. */
+    /** This member would miss a grant. Queue positions are kept, and clients resume at another member. */
     @Override
     public void cutOff(StoreException cause) {
         Open callers = open;
@@ -55,7 +55,7 @@ public final class LockModule implements ServerModule {
         }
     }
 
-    /** What callers wait in stays. */
+    /** Closes the calls, and keeps their queue positions. */
     @Override
     public void stop() {
         Open callers = open;

@@ -6,8 +6,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One caller who follows the holder of a lock. It is told the newest state when it can take one, so that a slow one costs
- * one message of memory and nobody's time.
+ * The stream of one client that observes a lock's holder. It sends only the newest state when the connection is
+ * writable, so a slow client costs one message of memory and delays no other.
  */
 final class ObserveStream implements QueueView.Observer {
     private final Headers headers;
@@ -31,12 +31,12 @@ final class ObserveStream implements QueueView.Observer {
         send();
     }
 
-    /** The caller can take more. */
+    /** Called when the connection becomes writable. */
     void onReady() {
         send();
     }
 
-    /** The caller is gone, or is told to go to another member. */
+    /** Closes the stream because the client has gone or must use another member. */
     void end(@Nullable Throwable error) {
         synchronized (this) {
             if (ended) {
@@ -52,7 +52,7 @@ final class ObserveStream implements QueueView.Observer {
     private void send() {
         synchronized (this) {
             if (sending) {
-                return; // Whoever sends looks again before it stops.
+                return; // The sending thread checks for a newer state before it stops.
             }
             sending = true;
         }

@@ -8,7 +8,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The callers who follow holders of locks. */
+/** The open streams that observe lock holders on this member. */
 final class ObserveStreams {
     private final LockParts parts;
     private final Map<ObserveStream, LockId> open = new ConcurrentHashMap<>();
@@ -27,7 +27,7 @@ final class ObserveStreams {
             parts.queues().unobserve(id, stream);
         });
         open.put(stream, id);
-        // What is told first is at least as new as the call.
+        // The first message must be at least as recent as the request.
         var unused = parts.records().fresh(ReadOptions.getDefaultInstance()).whenComplete((revision, failure) -> {
             if (failure != null) {
                 open.remove(stream);
@@ -49,7 +49,7 @@ final class ObserveStreams {
         endAll(Waits.stopping());
     }
 
-    /** Ends all streams of this moment. */
+    /** Closes all open streams. */
     void endAll(StoreException cause) {
         open.forEach((stream, id) -> {
             open.remove(stream);

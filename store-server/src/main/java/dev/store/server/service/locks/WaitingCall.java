@@ -13,10 +13,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call with one answer that may wait long for it. It ends once: with its answer, an error, its time, or because its
- * caller or this member goes away; whoever ends it first decides what becomes of what it has made in the keyspace.
+ * A unary call that may wait a long time. It completes exactly once: with a response, an error, a timeout, a
+ * cancellation or a shutdown. The first of these decides what happens to the records that the call has written.
  *
- * @param <R> the answer
+ * @param <R> the response
  */
 abstract class WaitingCall<R> {
     private final ServerCallStreamObserver<R> observer;
@@ -49,21 +49,21 @@ abstract class WaitingCall<R> {
     abstract void begin();
 
     /**
-     * Takes back what the call has made and nobody was told of; does nothing if that is not known yet.
+     * Removes the records that the call wrote and that no client knows of. Does nothing if they are not known yet.
      *
-     * @return the answer if it is too late for that: what was waited for has happened
+     * @return the response if the awaited event has already happened
      */
     abstract CompletableFuture<Optional<R>> withdraw();
 
-    /** The error when its time is over. */
+    /** The error for a timeout. */
     abstract RuntimeException tooLate();
 
-    /** Whether it has ended: what comes to know of something it made from now on must {@link #withdraw} it. */
+    /** Whether the call has completed. Code that learns of a write after that must {@link #withdraw} it. */
     final boolean hasEnded() {
         return ended.get();
     }
 
-    /** What to do when the call ends; takes the place of what was said before. */
+    /** Sets the action to run on completion, replacing the previous one. */
     final void onEnd(Runnable action) {
         cleanup = action;
         if (hasEnded()) {
@@ -84,7 +84,7 @@ abstract class WaitingCall<R> {
         }
     }
 
-    /** From now on its time runs. */
+    /** Starts the timeout. */
     final void limitTime() {
         if (!timing.compareAndSet(false, true)) {
             return;
@@ -118,7 +118,7 @@ abstract class WaitingCall<R> {
         observer.onCompleted();
     }
 
-    /** Ends the call with its answer; false if it has ended otherwise. */
+    /** Sends the response; false if the call has already completed. */
     final boolean answer(R answer) {
         if (!end()) {
             return false;
@@ -127,19 +127,19 @@ abstract class WaitingCall<R> {
         return true;
     }
 
-    /** Ends the call with an error, if it has not ended. */
+    /** Fails the call unless it has already completed. */
     final void fail(Throwable error) {
         if (end()) {
             observer.onError(GrpcErrors.toGrpc(error));
         }
     }
 
-    /** This member stops: what the call has made stays. */
+    /** Fails the call because this member is shutting down. Its records are kept. */
     final void stop() {
         fail(Waits.stopping());
     }
 
-    /** Goes on with what comes out of some work, or fails the call. */
+    /** Continues with the result of a future, or fails the call. */
     final <T> void then(CompletableFuture<T> work, Consumer<T> next) {
         var unused = work.whenComplete((result, failure) -> {
             if (failure == null) {
@@ -151,8 +151,8 @@ abstract class WaitingCall<R> {
     }
 
     /**
-     * Outside of the context of the call: what was begun must come to its end, and be taken back, also when the call is
-     * canceled. What is read on the way would have no time left in it.
+     * Runs an action outside the call's gRPC context. Started work must finish and be undone even after a cancellation,
+     * when its reads would have no time left.
      */
     private void step(Runnable action) {
         Context before = Context.ROOT.attach();

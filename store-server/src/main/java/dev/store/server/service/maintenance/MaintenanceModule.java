@@ -4,7 +4,7 @@ import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerModule;
 
-/** The members of the cluster, and what operators ask of one. */
+/** The server module for cluster membership and maintenance. */
 public final class MaintenanceModule implements ServerModule {
     @Override
     public void open(Core core, Ports ports) {

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks all members for their state at the same time and puts the answers side by side. */
+/** Collects the status of all members in parallel. */
 public final class MemberSurvey {
     private final Replica replica;
     private final Members others;
@@ -26,7 +26,7 @@ public final class MemberSurvey {
         this.figures = figures;
     }
 
-    /** The members in order of name; one that does not answer is listed as unreachable, with the reason. */
+    /** The members in order of name. An unresponsive member is listed as unreachable, with the reason. */
     CompletableFuture<List<Member>> members() {
         ReplicaInfo info = replica.info();
         List<CompletableFuture<Answer>> answers = new ArrayList<>();

@@ -12,7 +12,7 @@ import dev.store.server.core.traffic.PolicyView;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/** Where calls of services go, and what happens to them on the way. */
+/** The server module for traffic policies. */
 public final class TrafficModule implements ServerModule {
     private final PolicyRule rule;
     private final PolicyView policies;

@@ -19,12 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forgets old history as configured. Only the leader proposes, through the log, so that all members forget at the same
- * point.
+ * Compacts the MVCC history as configured. Only the leader proposes a compaction, through the log, so all members
+ * compact at the same revision.
  *
- * <p>What was forgotten cannot be brought back, so a wall clock that is ahead must not make history old: it is believed only
- * as far as {@link CreditedTime} bears it out. Nor must one that was ahead once keep history from growing old until the real
- * time has caught up: what was current as long ago by {@link Sightings} is old too.
+ * <p>Compaction is irreversible, so a wall clock that is ahead must not age the history: it is trusted only as far as
+ * {@link CreditedTime} confirms it. A clock that was once ahead must not block compaction until real time catches up
+ * either, so a revision that {@link Sightings} saw long enough ago also counts as old.
  */
 public final class AutoCompaction {
     private static final Logger LOG = LoggerFactory.getLogger(AutoCompaction.class);
@@ -42,7 +42,7 @@ public final class AutoCompaction {
     private final Sightings sightings;
     private final CreditedTime credited = new CreditedTime();
     private volatile long proposed;
-    /** Whether it was told that the newest revision comes from the future; only the thread that looks uses it. */
+    /** Whether a future timestamp has been logged. Used only by the job's thread. */
     private boolean aheadTold;
 
     /**
@@ -59,13 +59,13 @@ public final class AutoCompaction {
         this.sightings = new Sightings(settings.keepTime());
     }
 
-    /** One look; to be called at the configured interval by one thread. */
+    /** Runs one check. One thread calls it at the configured interval. */
     public void run() {
         ReplicaInfo info = replica.info();
         boolean leads = info.role() == MemberRole.MEMBER_ROLE_LEADER;
         long target;
         try {
-            // Also while another one leads: this member may be the next.
+            // Followers track time too, because this member may become the leader.
             History history = replica.history();
             long nanos = nanoTime.getAsLong();
             long newestMs = newestMs(history);
@@ -93,7 +93,7 @@ public final class AutoCompaction {
                 .orElse(0);
     }
 
-    /** Members whose clocks are right tell of one that is not, as times only look odd to who compares them. */
+    /** Warns about a future timestamp. Only members with a correct clock can notice it. */
     private void tellIfAhead(ReplicaInfo info, long newestMs) {
         long aheadMs = newestMs - wallTimeMs.getAsLong();
         boolean ahead = aheadMs > AHEAD.toMillis();

@@ -3,11 +3,11 @@ package dev.store.server.service.maintenance.compaction;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How late it is at least, whatever this member's wall clock says: as late as the newest revision that it did not stamp
- * itself, and the monotonic time since.
+ * A lower bound of the current time that does not depend on this member's wall clock: the timestamp of the newest
+ * revision that another member stamped, plus the monotonic time since.
  *
- * <p>A clock without a battery may start years ahead. To believe it would forget all history at once; not to count the time
- * that nobody saw pass only keeps some history longer.
+ * <p>A clock without a battery may start years ahead, and trusting it would compact all history at once. Ignoring time
+ * that no member observed only keeps some history longer.
  */
 final class CreditedTime {
     private long creditedMs;

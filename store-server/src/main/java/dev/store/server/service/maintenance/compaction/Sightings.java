@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 
 /**
- * Which revision was current how long ago, as this process saw it by monotonic time.
+ * Records which revision was current when, by this process's monotonic clock.
  *
- * <p>The time stamps of revisions never fall, so that after a leader whose clock was a month ahead all revisions of the next
- * month have one and the same: by them nothing would grow old. What this member has seen itself does, however clocks jump.
+ * <p>Revision timestamps never decrease. After a leader whose clock was a month ahead, all revisions of the next month
+ * have the same timestamp and would never age. These observations are not affected by clock jumps.
  */
 final class Sightings {
     /** So many within the time asked for: what is found is late by at most this part of it. */
