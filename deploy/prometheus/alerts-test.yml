@@ -19,8 +19,8 @@ tests:
               job: store
               severity: warning
             exp_annotations:
-              summary: "n2 does not answer"
-              description: "Prometheus cannot reach this member. See whether the process runs, and its log."
+              summary: "n2 is unreachable"
+              description: "Prometheus cannot reach this member. Check that the process is running, and read its log."
   - name: StoreNoLeader
     interval: 1m
     input_series:
@@ -37,7 +37,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "no member knows a leader"
-              description: "Nothing can be written. `store status` says who is missing."
+              description: "Writes fail. `store status` shows which members are down."
   - name: StoreQuorumAtRisk
     interval: 1m
     input_series:
@@ -258,7 +258,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "n2 does not keep up"
-              description: "It knows a leader, but has not applied what is committed: its disk or processor may be too slow."
+              description: "The member knows a leader, but has not applied all committed entries. Its disk or CPU may be too slow."
   - name: StoreManyElections
     interval: 1m
     input_series:
@@ -272,7 +272,7 @@ tests:
               job: store
               severity: warning
             exp_annotations:
-              summary: "the leader changes again and again"
+              summary: "the leader changes frequently"
               description: "15 elections in 15 minutes. Look for pauses, full disks and lost packets between members."
   - name: StoreDiskFillsUp
     interval: 1m
@@ -307,7 +307,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "n1 has only 512MiB of disk left"
-              description: "Below 256 MiB nothing more is stored while it leads. Enlarge the disk, or delete keys, then `store compact REVISION --physical`."
+              description: "Below 256 MiB on the leader, puts fail. Enlarge the disk, or delete keys, then `store compact REVISION --physical`."
   - name: StoreMemoryShort
     interval: 1m
     input_series:
@@ -326,7 +326,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "memory for places at locks is nearly used up"
-              description: "Past its share nothing is added. Remove some, or raise -Xmx on all members."
+              description: "Requests that need more than this memory budget fail. Delete data, or raise -Xmx on all members."
   - name: StoreCertificateExpires
     interval: 1m
     input_series:
@@ -344,7 +344,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "a certificate of n1 expires in 9d 22h 0m 0s"
-              description: "Replace the files of `tls.certificate`, `tls.key` and `tls.authorities`; they are taken over without a restart."
+              description: "Replace the files of `tls.certificate`, `tls.key` and `tls.authorities`; they are reloaded without a restart."
   - name: StoreCallsSlow
     interval: 1m
     input_series:
@@ -363,8 +363,8 @@ tests:
               method: Put
               severity: warning
             exp_annotations:
-              summary: "1 of 100 calls of Put takes longer than a second"
-              description: "Look at the disks of the members first: each write waits for those of a majority."
+              summary: "the p99 latency of Put exceeds one second"
+              description: "Check the disks first, because each write waits for an fsync on a majority."
   - name: StoreCallsFail
     interval: 1m
     input_series:
@@ -381,7 +381,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "10% of all calls fail"
-              description: "The logs of the members name those that fail by a defect; the others find no leader."
+              description: "The members log requests that fail with an internal error. The other failures mean that there is no leader."
   - name: StoreCallsRefused
     interval: 1m
     input_series:
@@ -396,7 +396,7 @@ tests:
               job: store
               severity: warning
             exp_annotations:
-              summary: "n1 refuses calls for want of room"
+              summary: "n1 rejects requests because a resource is exhausted"
               description: "A limit, a quota, the disk or the memory is used up: `store status` says which."
   - name: StoreWatchesBehind
     interval: 1m
@@ -415,7 +415,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "a watch at n1 is 20000 revisions behind"
-              description: "Its caller reads too slowly, and learns of changes late."
+              description: "The client reads too slowly, and receives changes late."
   - name: StoreServicesProtected
     interval: 1m
     input_series:
@@ -431,8 +431,8 @@ tests:
               job: store
               severity: warning
             exp_annotations:
-              summary: "2 services have hardly an instance that is well"
-              description: "All their instances are given to callers: `store service list` marks the services."
+              summary: "2 services have too few healthy instances"
+              description: "Clients also receive their unhealthy instances. `store service list` marks these services."
   - name: StoreConfigNotTakenOver
     interval: 1m
     input_series:
@@ -448,8 +448,8 @@ tests:
               job: store
               severity: warning
             exp_annotations:
-              summary: "1 subscribers cannot take over a configuration entry"
-              description: "They go on with what they had: `store config receipts` says why."
+              summary: "1 subscribers cannot apply a configuration entry"
+              description: "They keep their previous version. `store config receipts` shows the reason."
   - name: StoreHasProblems
     interval: 1m
     input_series:
@@ -466,5 +466,5 @@ tests:
               job: store
               severity: warning
             exp_annotations:
-              summary: "n1 says that something is wrong"
-              description: "`store status` says what."
+              summary: "n1 reports a problem"
+              description: "`store status` shows the details."

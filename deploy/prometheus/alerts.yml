@@ -8,8 +8,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
-          description: "Prometheus cannot reach this member. See whether the process runs, and its log."
+          summary: "{{ $labels.instance }} is unreachable"
+          description: "Prometheus cannot reach this member. Check that the process is running, and read its log."
       - alert: StoreNoLeader
         # Members that are down export nothing, and service discovery may drop their targets altogether.
         expr: |
@@ -21,7 +21,7 @@ groups:
           severity: critical
         annotations:
           summary: "no member knows a leader"
-          description: "Nothing can be written. `store status` says who is missing."
+          description: "Writes fail. `store status` shows which members are down."
       # A cluster that has always had one voter has no redundancy to lose.
       - alert: StoreNoFailureTolerance
         expr: |
@@ -52,14 +52,14 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} does not keep up"
-          description: "It knows a leader, but has not applied what is committed: its disk or processor may be too slow."
+          description: "The member knows a leader, but has not applied all committed entries. Its disk or CPU may be too slow."
       - alert: StoreManyElections
         expr: max by (job) (changes(store_raft_term[15m])) > 3
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "the leader changes again and again"
+          summary: "the leader changes frequently"
           description: "{{ $value }} elections in 15 minutes. Look for pauses, full disks and lost packets between members."
       - alert: StoreDiskFillsUp
         expr: predict_linear(store_storage_free_bytes[6h], 86400) < 0 and store_storage_free_bytes > 0
@@ -76,7 +76,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} has only {{ $value | humanize1024 }}B of disk left"
-          description: "Below 256 MiB nothing more is stored while it leads. Enlarge the disk, or delete keys, then `store compact REVISION --physical`."
+          description: "Below 256 MiB on the leader, puts fail. Enlarge the disk, or delete keys, then `store compact REVISION --physical`."
       - alert: StoreMemoryShort
         expr: store_memory_held_bytes / store_memory_max_bytes > 0.8
         for: 10m
@@ -84,7 +84,7 @@ groups:
           severity: warning
         annotations:
           summary: "memory for {{ $labels.of }} is nearly used up"
-          description: "Past its share nothing is added. Remove some, or raise -Xmx on all members."
+          description: "Requests that need more than this memory budget fail. Delete data, or raise -Xmx on all members."
       - alert: StoreCertificateExpires
         expr: store_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         for: 1h
@@ -92,15 +92,15 @@ groups:
           severity: warning
         annotations:
           summary: "a certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
-          description: "Replace the files of `tls.certificate`, `tls.key` and `tls.authorities`; they are taken over without a restart."
+          description: "Replace the files of `tls.certificate`, `tls.key` and `tls.authorities`; they are reloaded without a restart."
       - alert: StoreCallsSlow
         expr: histogram_quantile(0.99, sum by (job, method, le) (rate(store_call_seconds_bucket{service="store.v1.KV"}[5m]))) > 1
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "1 of 100 calls of {{ $labels.method }} takes longer than a second"
-          description: "Look at the disks of the members first: each write waits for those of a majority."
+          summary: "the p99 latency of {{ $labels.method }} exceeds one second"
+          description: "Check the disks first, because each write waits for an fsync on a majority."
       - alert: StoreCallsFail
         expr: |
           sum by (job) (rate(store_calls_total{code=~"UNAVAILABLE|INTERNAL|UNKNOWN|DATA_LOSS"}[5m]))
@@ -110,14 +110,14 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value | humanizePercentage }} of all calls fail"
-          description: "The logs of the members name those that fail by a defect; the others find no leader."
+          description: "The members log requests that fail with an internal error. The other failures mean that there is no leader."
       - alert: StoreCallsRefused
         expr: sum by (job, instance) (rate(store_calls_total{code="RESOURCE_EXHAUSTED"}[5m])) > 0
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} refuses calls for want of room"
+          summary: "{{ $labels.instance }} rejects requests because a resource is exhausted"
           description: "A limit, a quota, the disk or the memory is used up: `store status` says which."
       - alert: StoreWatchesBehind
         expr: store_watch_lag_revisions > 10000
@@ -126,28 +126,28 @@ groups:
           severity: warning
         annotations:
           summary: "a watch at {{ $labels.instance }} is {{ $value }} revisions behind"
-          description: "Its caller reads too slowly, and learns of changes late."
+          description: "The client reads too slowly, and receives changes late."
       - alert: StoreServicesProtected
         expr: max by (job) (store_services_protected) > 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} services have hardly an instance that is well"
-          description: "All their instances are given to callers: `store service list` marks the services."
+          summary: "{{ $value }} services have too few healthy instances"
+          description: "Clients also receive their unhealthy instances. `store service list` marks these services."
       - alert: StoreConfigNotTakenOver
         expr: sum by (job) (store_config_receipts{result="failed"}) > 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} subscribers cannot take over a configuration entry"
-          description: "They go on with what they had: `store config receipts` says why."
+          summary: "{{ $value }} subscribers cannot apply a configuration entry"
+          description: "They keep their previous version. `store config receipts` shows the reason."
       - alert: StoreHasProblems
         expr: store_problems > 0
         for: 30m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} says that something is wrong"
-          description: "`store status` says what."
+          summary: "{{ $labels.instance }} reports a problem"
+          description: "`store status` shows the details."

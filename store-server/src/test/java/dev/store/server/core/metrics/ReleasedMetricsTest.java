@@ -11,6 +11,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -22,17 +24,29 @@ class ReleasedMetricsTest extends OneNode {
 
     @Test
     void everyReleasedMetricKeepsItsNameTypeAndLabels() throws Exception {
+        assertThat(Released.missing("metrics.txt", describe(scrape()))).isEmpty();
+    }
+
+    @Test
+    void theManualListsEveryMetricWithItsType() throws Exception {
+        String manual = Files.readString(Path.of("../docs/reference/metrics.md"));
+
+        assertThat(scrape().lines().filter(line -> line.matches("# TYPE (?!jvm_|process_).*")))
+                .isNotEmpty()
+                .allSatisfy(
+                        line -> assertThat(manual).contains(line.replaceFirst("# TYPE (.+) (.+)", "| `$1` | $2 |")));
+    }
+
+    private String scrape() throws Exception {
         // The metrics of calls appear with the first call.
         node().kv()
                 .put(PutRequest.newBuilder()
                         .setPut(Put.newBuilder().setKey(ByteString.copyFromUtf8(name())))
                         .build());
         URI address = URI.create("http://" + node().clientEndpoint() + "/metrics");
-        String page = HttpClient.newHttpClient()
+        return HttpClient.newHttpClient()
                 .send(HttpRequest.newBuilder(address).build(), BodyHandlers.ofString())
                 .body();
-
-        assertThat(Released.missing("metrics.txt", describe(page))).isEmpty();
     }
 
     private static Set<String> describe(String page) {
