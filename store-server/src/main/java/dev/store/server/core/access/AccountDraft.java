@@ -14,8 +14,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes of users, roles and tokens, as they follow from how these were at one moment. They take effect together, and only if each
- * record that was looked at by its name is still the same.
+ * A planned write of users, roles and tokens, based on one keyspace view. It applies atomically, and only if every
+ * record that was read by name is unchanged.
  */
 public final class AccountDraft extends AccountView {
     private final RecordCommand command;

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** What names, grants and passwords must look like; every error names the value and what was expected. */
+/** Validates names, grants and passwords. Every error names the value and what was expected. */
 public final class AccountRules {
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._@+-]{1," + Limits.ACCESS_NAME_CHARACTERS + "}");
     private static final Pattern NAMESPACE = Pattern.compile("\\*|[a-z0-9-]{1," + Limits.NAME_CHARACTERS + "}\\*?");
@@ -78,7 +78,7 @@ public final class AccountRules {
         return Duration.ofMillis(ttlMs);
     }
 
-    /** A grant that somebody wants to give. */
+    /** Validates a new grant. */
     static Grant grant(Grant grant) {
         if (grant.getKind() == AccessKind.ACCESS_KIND_UNSPECIFIED || grant.getKind() == AccessKind.UNRECOGNIZED) {
             throw invalid("grant.kind", String.valueOf(grant.getKindValue()), "a kind such as KEYS");
@@ -125,7 +125,7 @@ public final class AccountRules {
         }
     }
 
-    /** Fails if somebody is to be given a role that does not exist; it must still exist when they are given it. */
+    /** Fails unless the role exists. On a draft, the write then also requires that it still exists. */
     static void demandRole(AccountView view, String role) {
         if (!BuiltInRoles.all().containsKey(role) && view.role(role) == null) {
             throw noRole(role);

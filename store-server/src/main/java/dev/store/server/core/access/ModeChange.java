@@ -6,7 +6,7 @@ import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.AccessModeRecord;
 import java.util.function.Consumer;
 
-/** Has rights enforced, observed, or neither. Members refuse it if nobody could change it back. */
+/** Sets the access control mode: enforce, observe or off. Members reject a change that no user could undo. */
 public record ModeChange(AccessMode mode) implements Consumer<AccountDraft> {
     @Override
     public void accept(AccountDraft draft) {

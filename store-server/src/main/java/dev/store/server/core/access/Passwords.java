@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Hashes passwords and checks them, which is slow on purpose: in threads of its own, at most two at a time and never on all
- * processors, so that neither memory nor the work of others suffers.
+ * Hashes and verifies passwords. This is deliberately slow, so it runs on at most two dedicated threads, which bounds
+ * its use of memory and CPU.
  */
 public final class Passwords {
     private static final int AT_ONCE =
@@ -50,9 +50,10 @@ public final class Passwords {
     }
 
     /**
-     * Whether a password is right.
+     * Verifies a password.
      *
-     * @param stored empty if there is none: that takes as long, so that nobody learns who exists
+     * @param stored the hash; empty if there is none, which takes equally long so that timing does not reveal which
+     *     users exist
      */
     public CompletableFuture<Boolean> isRight(String user, String password, String stored) {
         if (!stored.isEmpty() && recent.contains(stored, password)) {

@@ -3,7 +3,7 @@ package dev.store.server.core.access;
 import java.security.SecureRandom;
 import java.util.Base64;
 
-/** Makes tokens: 256 random bits, after some letters by which people and scanners of source code know them. */
+/** Generates token secrets: 256 random bits after a prefix that people and secret scanners can recognize. */
 public final class Secret {
     private static final int BYTES = 32;
     private static final SecureRandom RANDOM = new SecureRandom();

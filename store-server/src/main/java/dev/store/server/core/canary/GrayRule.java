@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Decides which instances a gray release chooses: every part of the rule that is set must hold. */
+/** Selects the instances of a canary release. An instance must match every part of the rule that is set. */
 public final class GrayRule {
     private final Set<String> instances;
     private final Map<String, String> labels;
@@ -21,7 +21,7 @@ public final class GrayRule {
         labels = Map.copyOf(rule.getLabelsMap());
         ranges = rule.getCidrsList().stream().map(AddressRange::parse).toList();
         percent = rule.getPercent();
-        // With the entry in it, so that it is not the same few instances that try out everything.
+        // The entry name salts the hash, so that different entries get different canary instances.
         salt = namespace + "/" + entry + "/";
     }
 

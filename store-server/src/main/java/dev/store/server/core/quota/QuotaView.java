@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The limits of all namespaces that have some, as the records say. */
+/** The in-memory view of all namespace quotas. */
 public final class QuotaView implements RecordView {
     private static final int RECORD_BYTES = 500;
 

@@ -10,7 +10,7 @@ import dev.store.api.v1.TrafficValueMatch;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Conditions of routes: whether a call can fulfil them. */
+/** Validates the match conditions of routes. */
 final class MatchCheck {
     /** Names of headers: tokens of RFC 9110, section 5.6.2. */
     private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9!#$%&'*+.^_`|~-]{1,128}");

@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Whether a policy that was read says something that can be done. What other services are like is not asked here: a policy may
- * come before the service that it leads to.
+ * Validates a parsed traffic policy. It does not look at other services, so a policy can be published before its
+ * targets exist.
  */
 final class PolicyCheck {
     private static final Pattern SERVICE = Pattern.compile("[A-Za-z0-9._:@-]{1,128}");

@@ -11,8 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names that the fields of a part of a policy have for people: {@code pathPrefix}, {@code path-prefix} or {@code path_prefix}
- * alike, and a list of one by its singular. They are those of the protocol, so a new field there is known here.
+ * Maps the field names that users write to protobuf fields. {@code pathPrefix}, {@code path-prefix} and
+ * {@code path_prefix} are equivalent, and a list also accepts its singular name. The names come from the descriptors,
+ * so new fields work automatically.
  */
 final class PolicyFields {
     private static final Map<Descriptor, PolicyFields> KNOWN = new ConcurrentHashMap<>();

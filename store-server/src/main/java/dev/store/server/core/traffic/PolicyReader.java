@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a policy as people write it. What stands there is right or a problem, never left out: a field that nobody knows would
- * else steer nothing, in silence.
+ * Parses a traffic policy from a YAML or JSON tree. An unknown field is an error, because ignoring it would silently
+ * leave traffic unrouted.
  */
 final class PolicyReader {
     private static final int LONGEST = 1_024;
@@ -222,7 +222,7 @@ final class PolicyReader {
         return text;
     }
 
-    /** Characters beyond the first 65,536 are two in Java; protobuf takes no halves, and nobody steers calls by whole ones. */
+    /** Rejects UTF-16 surrogates: protobuf cannot encode unpaired ones, and routing has no use for pairs. */
     private static boolean isHalf(char c) {
         return Character.isSurrogate(c);
     }

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** What is wrong with a policy, by place. */
+/** Collects the validation errors of a policy, each with its position. */
 final class Problems {
-    /** Past these nobody reads on. */
+    /** The most errors that a message lists. */
     private static final int SHOWN = 5;
 
     private record Problem(String path, String reason) {}

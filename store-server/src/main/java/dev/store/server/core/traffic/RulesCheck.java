@@ -16,7 +16,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** What holds for calls: whether its numbers and names mean something. */
+/** Validates the timeouts, retries, rate limits, faults and header changes of a policy. */
 final class RulesCheck {
     private static final long DAY_MS = 86_400_000;
     private static final Pattern HTTP_STATUS = Pattern.compile("[45][0-9][0-9]|[45]xx");

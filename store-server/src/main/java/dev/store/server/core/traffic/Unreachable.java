@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Finds routes that no call comes to, for one before takes all that they match. */
+/** Finds routes that are unreachable because an earlier route matches all their calls. */
 final class Unreachable {
     private record Earlier(
             int route, TrafficMatch match, @Nullable Pattern regex) {}

@@ -16,7 +16,7 @@ final class AttachedSchema {
     private final ConfigSchemaRecord record;
     private final long revision;
     private final long atMs;
-    /** Takes many times the memory of its text, so it is forgotten where that runs short. */
+    /** The compiled schema is many times larger than its text, so it may be dropped under memory pressure. */
     private volatile SoftReference<JsonSchema> compiled = new SoftReference<>(null);
 
     AttachedSchema(EntryName name, ConfigSchemaRecord record, KeyRecord row) {
@@ -26,7 +26,7 @@ final class AttachedSchema {
         this.atMs = row.modifiedAtMs();
     }
 
-    /** Refuses a content that the schema forbids. */
+    /** Rejects content that violates the schema. */
     void check(EntryName entry, JsonNode content) {
         List<JsonSchema.Violation> violations = schema().violations(content);
         if (!violations.isEmpty()) {

@@ -21,7 +21,7 @@ record DeliveryPlan(
         @Nullable ConfigChangeKind kind) {
     private static final DeliveryPlan NOTHING = new DeliveryPlan(0, 0, null, 0, null);
 
-    /** Why a subscriber is looked after. */
+    /** Why a delivery is being planned. */
     enum Occasion {
         /** The entry changed; every change of it comes here. */
         CHANGED,
@@ -46,7 +46,7 @@ record DeliveryPlan(
                     : new DeliveryPlan(0, 0, null, 0, ConfigChangeKind.CONFIG_CHANGE_KIND_REVERTED);
         }
         if (known == null) {
-            // That something is deleted is no news to who has nothing of it.
+            // A subscriber that never had the entry need not learn of its deletion.
             return meant.deleted()
                     ? NOTHING
                     : switch (occasion) {

@@ -30,7 +30,7 @@ import java.util.Set;
  * RE2, which take linear time.
  */
 final class JsonSchema {
-    /** Past this many violations nobody reads on. */
+    /** The most violations that are reported. */
     private static final int MAX_VIOLATIONS = 100;
 
     private static final Set<String> REFERENCES = Set.of("$ref", "$dynamicRef", "$recursiveRef");
@@ -47,7 +47,7 @@ final class JsonSchema {
         }
     }
 
-    /** Ends the validation once nobody would read on: each of many values may violate each of many rules. */
+    /** Aborts validation at the limit, because every value may violate every rule. */
     private static final class Errors extends ArrayList<Error> {
         private static final long serialVersionUID = 1L;
 
@@ -100,7 +100,7 @@ final class JsonSchema {
         }
     }
 
-    /** What the schema forbids of a content. */
+    /** The schema violations of some content. */
     List<Violation> violations(JsonNode content) {
         List<Violation> violations = new ArrayList<>();
         Errors found = new Errors();
@@ -120,7 +120,7 @@ final class JsonSchema {
         return violations;
     }
 
-    /** Reasons repeat what the schema allows, or what the content has, each as long as it likes. */
+    /** Truncates a reason, which can quote arbitrarily long parts of the schema or content. */
     private static String shortened(String text) {
         return text.length() <= Limits.CONFIG_TEXT_CHARACTERS
                 ? text

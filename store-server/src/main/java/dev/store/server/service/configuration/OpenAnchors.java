@@ -9,8 +9,8 @@ import org.snakeyaml.engine.v2.common.Anchor;
 import org.snakeyaml.engine.v2.events.AliasEvent;
 
 /**
- * The mappings and lists of a YAML stream that are being read, by their anchors. No tree holds itself, and the parser would
- * merge a mapping into itself for ever.
+ * Tracks the anchors of the YAML collections that are being parsed, to reject recursive aliases. The parser would
+ * otherwise merge a mapping into itself endlessly.
  */
 final class OpenAnchors {
     /** The newest collection that an anchor names; an anchor may be given again. */
@@ -33,7 +33,7 @@ final class OpenAnchors {
         anchor.ifPresent(named::remove);
     }
 
-    /** Refuses an alias that stands within what it names. */
+    /** Rejects an alias inside the collection that it refers to. */
     void alias(AliasEvent alias) throws Content.Malformed {
         Integer number = named.get(alias.getAlias());
         if (number != null && open.contains(number)) {

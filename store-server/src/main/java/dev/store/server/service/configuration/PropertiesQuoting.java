@@ -3,7 +3,10 @@ package dev.store.server.service.configuration;
 import dev.store.api.v1.ConfigType;
 import org.jspecify.annotations.Nullable;
 
-/** In properties, a backslash begins an escape everywhere, and the first separator of a line ends the key. */
+/**
+ * Escapes placeholder values for properties files. A backslash always starts an escape, and the first separator of a
+ * line terminates the key.
+ */
 final class PropertiesQuoting implements Quoting {
     private final String content;
 

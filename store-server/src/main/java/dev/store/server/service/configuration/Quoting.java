@@ -4,8 +4,8 @@ import dev.store.api.v1.ConfigType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a value has to be written in the place of a placeholder, so that it means itself and nothing of what is around it
- * changes. Used for the placeholders of one content, from the first to the last.
+ * Quotes and escapes placeholder values for a format, so that a value cannot change the structure around it. One
+ * instance handles the placeholders of one content, in order.
  */
 interface Quoting {
     /**

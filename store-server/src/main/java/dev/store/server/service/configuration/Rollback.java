@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The publication of an old version as a new one. The old one is read as a part of the plan: when the request comes again, it
- * may have been forgotten by what the first one did, and the answer is that of then.
+ * Publishes an old version as a new one. The old version is read during planning, because the first attempt may have
+ * deleted it, and a retry must still get the original response.
  */
 final class Rollback implements Mutations.Change<ConfigPublishResponse> {
     private final ConfigParts parts;

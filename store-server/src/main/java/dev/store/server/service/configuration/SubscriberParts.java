@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** What all streams of subscribers share. */
+/** The dependencies that all subscriber streams share. */
 record SubscriberParts(
         ConfigView view,
         Subscriptions subscriptions,

@@ -11,7 +11,7 @@ import com.fasterxml.jackson.dataformat.toml.TomlFactory;
 import com.fasterxml.jackson.dataformat.toml.TomlMapper;
 import java.util.Locale;
 
-/** TOML; dates become strings. */
+/** Parses TOML content. Dates become strings. */
 final class TomlContent {
     private static final TomlMapper MAPPER = TomlMapper.builder(TomlFactory.builder()
                     .streamReadConstraints(JsonContent.CONSTRAINTS)

@@ -2,7 +2,7 @@ package dev.store.server.service.configuration;
 
 import org.jspecify.annotations.Nullable;
 
-/** In TOML, placeholders stand in one of four kinds of strings, or in comments. */
+/** Escapes placeholder values for TOML's four kinds of strings, and for comments. */
 final class TomlQuoting implements Quoting {
     private static final String[] STRINGS = {"\"\"\"", "'''", "\"", "'"};
 

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.store.api.Limits;
 import java.util.ArrayDeque;
 
-/** Counts the values of a tree that is being built, so that aliases cannot make much of little. */
+/** Limits the size and depth of a tree while it is built, so that aliases cannot expand small content without bound. */
 final class TreeSize {
     private int values;
 

@@ -16,7 +16,7 @@ import org.xml.sax.SAXException;
 import org.xml.sax.SAXParseException;
 import org.xml.sax.helpers.DefaultHandler;
 
-/** XML in UTF-8, without document type declarations, and so without entities of its own and without anything from outside. */
+/** Validates UTF-8 XML. Document type declarations are rejected, which rules out custom and external entities. */
 final class XmlContent {
     private XmlContent() {}
 

@@ -4,7 +4,7 @@ import dev.store.api.v1.ConfigType;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** In XML, what has to be escaped depends on whether a placeholder stands in text, an attribute, or a section of its own. */
+/** Escapes placeholder values for XML text, attributes, CDATA sections and comments. */
 final class XmlQuoting implements Quoting {
     private static final Pattern DECLARATION = Pattern.compile("^\\s*<\\?xml\\s[^>]*\\?>\\s*");
     private static final String CDATA_END = "]]>";

@@ -16,8 +16,8 @@ import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
- * In YAML, a placeholder without quotes becomes what its value says by itself: a number, a structure in JSON, else a text.
- * In quotes and in blocks it is text in any case.
+ * Quotes placeholder values for YAML. An unquoted placeholder takes the type of its value: a number, a JSON structure
+ * or a string. In quotes and block scalars it is always a string.
  */
 final class YamlQuoting implements Quoting {
     private static final LoadSettings SETTINGS = LoadSettings.builder()

@@ -7,7 +7,7 @@ import java.math.BigInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What plain words of YAML mean: the core schema of YAML 1.2.2, section 10.3.2. */
+/** Resolves plain YAML scalars by the core schema of YAML 1.2.2, section 10.3.2. */
 final class YamlScalars {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
     private static final Pattern WHOLE = Pattern.compile("([-+]?)0*([0-9]+)");

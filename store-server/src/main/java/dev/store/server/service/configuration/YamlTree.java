@@ -20,8 +20,8 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /**
- * A document of YAML as a tree of JSON, in which aliases stand for what they name and are counted again. Tags of applications, such as {@code !Ref}, say nothing
- * about the value, which is read as if they were not there.
+ * Converts a YAML document to a JSON tree. Aliases are expanded and count towards the limits. Application tags such as
+ * {@code !Ref} are ignored.
  */
 final class YamlTree {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;

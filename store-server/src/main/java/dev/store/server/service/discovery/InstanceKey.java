@@ -9,11 +9,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What names an instance within its namespace.
+ * Identifies an instance within its namespace.
  *
- * @param service name of the service
- * @param node what keeps equal ids apart, such as the host
- * @param id id of the instance on its node
+ * @param service the name of the service
+ * @param node distinguishes equal ids, and is usually the host
+ * @param id the id of the instance on its node
  */
 record InstanceKey(String service, String node, String id) implements Comparable<InstanceKey> {
     /** Name of the check that every ephemeral instance has. */

@@ -14,7 +14,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Checks what callers say of instances; every error names the field, its value and what was expected. */
+/** Validates instances and service policies. Every error names the field, its value and what was expected. */
 final class InstanceRequests {
     private static final int PROTOCOL_CHARACTERS = 32;
     private static final long EJECTION_MAX = 3_600_000;

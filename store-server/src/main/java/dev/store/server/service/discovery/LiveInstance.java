@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An instance as it is at some revision. Immutable, and encoded at most once however often it is sent. */
 final class LiveInstance {
-    /** Where an instance without weight stands. */
+    /** The weight of an instance that specifies none. */
     static final int DEFAULT_WEIGHT = 100;
 
     private final InstanceKey key;
@@ -88,7 +88,7 @@ final class LiveInstance {
         return key;
     }
 
-    /** Whether it is what a caller means that names a registration, or none. */
+    /** Whether the instance belongs to a registration. An empty registration on either side matches. */
     boolean isOf(String wanted) {
         return wanted.isEmpty() || registration.isEmpty() || registration.equals(wanted);
     }
@@ -114,7 +114,7 @@ final class LiveInstance {
         return state.getStatus() == HealthStatus.HEALTH_STATUS_CRITICAL;
     }
 
-    /** Whether it is still starting: a check of it has not been in order yet. */
+    /** Whether the instance is still starting: one of its checks has always been critical. */
     boolean neverWell() {
         for (CheckState check : state.getChecksList()) {
             if (check.getNeverWell()) {
@@ -193,7 +193,7 @@ final class LiveInstance {
         return ByteString.copyFrom(own.toByteArray()).concat(nodeState);
     }
 
-    /** Whether whoever has been sent the one need not be sent the other. */
+    /** Whether a watcher that has this state needs no update for the other. */
     boolean looksLike(LiveInstance other) {
         return this == other
                 || (state.getModRevision() == other.state.getModRevision()

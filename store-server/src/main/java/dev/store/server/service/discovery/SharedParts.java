@@ -6,11 +6,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Parts that many instances have in common: versions, zones, ports, checks, names of metadata. Each is kept once, which halves
- * the memory of a registry with thousands of instances. Only touched by the thread of the view.
+ * Interns the values that many instances share: versions, zones, ports, checks and metadata names. This halves the
+ * memory of a registry with thousands of instances. Used only by the view thread.
  */
 final class SharedParts {
-    /** Past it they are forgotten, and known again as they come: most of them were then not shared. */
+    /** The table is cleared at this size, because most of its values are then not shared. */
     private static final int MOST = 10_000;
 
     private static final int TEXT_CHARACTERS = 128;

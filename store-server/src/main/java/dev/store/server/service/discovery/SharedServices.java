@@ -9,7 +9,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The view as other faces see it. */
+/** Exposes the service view to other modules. */
 record SharedServices(ServiceView view) implements KnownServices {
     @Override
     public @Nullable KnownService service(String namespace, String name) {

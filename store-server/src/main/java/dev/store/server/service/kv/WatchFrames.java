@@ -7,7 +7,7 @@ import dev.store.api.v1.WatchResponse;
 import dev.store.raft.watch.WatchOutput;
 import dev.store.server.core.watch.WatchFrame;
 
-/** The form on the wire of what comes out of a watcher. */
+/** Converts watcher output to wire frames. */
 final class WatchFrames {
     private WatchFrames() {}
 

@@ -14,11 +14,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The first entries of the queues of a lock, as a transaction has read them.
+ * The first entry of each queue of a lock, as a transaction read them.
  *
- * @param exclusive first exclusive one
- * @param shared first shared one
- * @param permit first one of a semaphore
+ * @param exclusive the first exclusive entry
+ * @param shared the first shared entry
+ * @param permit the first semaphore entry
  */
 record Heads(Optional<KeyValue> exclusive, Optional<KeyValue> shared, Optional<KeyValue> permit) {
     /** The reads, in the order in which {@link #of} expects their results. */
@@ -43,7 +43,7 @@ record Heads(Optional<KeyValue> exclusive, Optional<KeyValue> shared, Optional<K
         return exclusive.or(() -> shared).or(() -> permit);
     }
 
-    /** What the lock is in use as, if that is something else than wanted. */
+    /** The lock's current mode, if it conflicts with the requested one. */
     Optional<LockQueue> conflict(LockQueue wanted) {
         Optional<LockQueue> present = holder().map(Heads::queue);
         return present.filter(
@@ -59,7 +59,7 @@ record Heads(Optional<KeyValue> exclusive, Optional<KeyValue> shared, Optional<K
         return RecordKey.number(entry.getKey());
     }
 
-    /** What errors tell programs of the holder. */
+    /** The error details that describe the holder. */
     Map<String, String> details() {
         return holder().map(entry -> Map.of(
                         "holder_token", Long.toString(token(entry)),

@@ -23,10 +23,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Making, counting down and deleting latches. */
+/** Creates, counts down and deletes latches. */
 final class LatchCalls {
     private static final int TRIES = 100;
-    /** No record was ever modified at it: a demand that cannot hold. */
+    /** A revision that no record has, for a condition that always fails. */
     private static final long NEVER = -1;
 
     private final LockParts parts;
@@ -86,7 +86,7 @@ final class LatchCalls {
     private CompletableFuture<CountDownResponse> countDown(
             Caller caller, LockId id, int by, @Nullable Seen seen, int attempt) {
         ByteString key = BarrierCommands.latchKey(id.name());
-        // Also where nothing is left to count: an earlier attempt of the same operation may have counted.
+        // Commit even if the count is zero, because an earlier attempt of the same operation may have counted down.
         RecordCommand txn = RecordCommand.by(caller);
         if (seen == null || seen.latch.getRemaining() == 0) {
             txn.whenModifiedAt(key, NEVER);

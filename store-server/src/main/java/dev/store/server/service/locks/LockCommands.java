@@ -17,7 +17,7 @@ import java.util.Optional;
 
 /** The transactions of locks, each one command. */
 final class LockCommands {
-    /** Up to so many permits the answer to entering says whether one was free. */
+    /** Up to this many permits, the result of {@link #enter} shows whether one was free. */
     private static final int COUNTED_PERMITS = 64;
 
     private LockCommands() {}
@@ -64,7 +64,7 @@ final class LockCommands {
         return txn.build();
     }
 
-    /** Demands that nobody uses the name as something else. */
+    /** Requires that the name is not in use in a conflicting mode. */
     private static void otherUse(RecordCommand txn, String name, LockQueue queue) {
         ByteString semaphores = LockQueue.semaphorePrefix(name);
         if (queue.kind() != LockQueue.Kind.SEMAPHORE) {
@@ -79,7 +79,7 @@ final class LockCommands {
     }
 
     private static void nobodyBefore(RecordCommand txn, String name, LockQueue queue) {
-        // The permits of a semaphore cannot be counted by a compare: such a try looks before, and takes its place back.
+        // A compare cannot count permits, so a try-lock on a semaphore checks first, and withdraws if it must wait.
         if (queue.kind() != LockQueue.Kind.SEMAPHORE) {
             txn.whenMissing(LockOps.prefix(LockQueue.EXCLUSIVE.prefix(name)));
             if (queue.kind() == LockQueue.Kind.EXCLUSIVE) {
@@ -122,7 +122,7 @@ final class LockCommands {
         return head.isEmpty() || Heads.token(head.get()) >= token;
     }
 
-    /** Lets a call speak for an entry that another one made. Result of {@code otherwise}: owner record. */
+    /** Makes a call the owner of an entry that another call created. Result of {@code otherwise}: owner record. */
     static Command attach(LockAsk ask, KeyValue owner) {
         return RecordCommand.by(ask.caller().with(null))
                 .whenModifiedAt(ask.ownerKey(), owner.getModRevision())
@@ -136,7 +136,7 @@ final class LockCommands {
                 .build();
     }
 
-    /** Takes an entry out if the call still speaks for it. */
+    /** Removes an entry if the call still owns it. */
     static Command withdraw(LockAsk ask, long token, long ownerRevision) {
         return RecordCommand.by(ask.caller().with(null))
                 .whenModifiedAt(ask.ownerKey(), ownerRevision)

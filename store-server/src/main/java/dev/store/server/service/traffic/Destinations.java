@@ -22,9 +22,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The instances that targets of a policy lead to now. */
+/** Finds the instances that the targets of a policy currently resolve to. */
 final class Destinations {
-    /** Past these nobody reads on. */
+    /** The most instances that are listed. */
     private static final int SHOWN = 100;
 
     /**

@@ -7,7 +7,7 @@ import dev.store.api.text.PrintableText;
 import dev.store.api.v1.TrafficExplainRequest;
 import java.util.Map;
 
-/** Bounds of what is asked about a call. */
+/** Checks explain requests against the size limits. */
 final class ExplainRequests {
     private static final int TEXT_CHARACTERS = 8 * 1024;
 

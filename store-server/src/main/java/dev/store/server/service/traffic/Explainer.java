@@ -40,7 +40,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Says where a call would go, and why. */
+/** Explains where a traffic policy routes a call, and why. */
 final class Explainer {
     private final PolicyRule rule;
     private final TrafficPolicies policies;
@@ -219,7 +219,7 @@ final class Explainer {
                 + " one for " + names + ": not by the Java client";
     }
 
-    /** What only proxies do is said, so that nobody waits for it elsewhere. */
+    /** Adds notes on the features that only proxies apply. */
     private static void notesOf(FlatRoute flat, Set<String> notes) {
         TrafficRoute route = flat.action();
         if (route.hasRedirect()) {

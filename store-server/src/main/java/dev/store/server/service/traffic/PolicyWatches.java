@@ -21,7 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
-/** All watches of policies of this member. A change costs those nothing who have not named its service. */
+/** Fans out policy changes to this member's watches. A change wakes only the watches that cover its service. */
 final class PolicyWatches implements TrafficPolicies.Listener {
     private static final ReadOptions FROM_MEMORY = ReadOptions.newBuilder()
             .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)

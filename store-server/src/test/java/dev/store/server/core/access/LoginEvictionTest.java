@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests which logins are evicted at the limits. */
 class LoginEvictionTest {
     private static final long NOW = 5_000;
     private static final String JOB = "store.v1 10.0.0.2";

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
+/** Tests the throttling of wrong passwords. */
 class LoginPaceTest {
     private final AtomicLong nanos = new AtomicLong();
     private final LoginPace pace = new LoginPace(nanos::get);

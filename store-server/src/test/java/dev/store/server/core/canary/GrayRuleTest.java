@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/** Tests which instances a canary rule selects. */
 class GrayRuleTest {
     private static final String ENTRY = "g/n";
 

@@ -10,6 +10,7 @@ import dev.store.raft.keyspace.ScopedKey;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+/** Tests the usage and write rate accounting of a namespace. */
 class TenantTest {
     private long nowNanos;
     private final Tenant tenant = new Tenant("shop", Quota.getDefaultInstance(), () -> nowNanos);

@@ -9,6 +9,7 @@ import dev.store.server.settings.SettingsSources;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests the warnings about unprotected ports. */
 class ExposureTest {
     @Test
     void aNodeThatOnlyItsOwnMachineReachesIsNotCalledOpen() {

@@ -46,6 +46,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests authentication with the JWTs of identity providers. */
 class IssuerTokensTest {
     private static final String ISSUER = "https://issuer.example";
     private static final String AUDIENCE = "store";

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests fetching an identity provider's keys over HTTPS. */
 class KeyFetcherTest {
     private static final String DISCOVERY = "/.well-known/openid-configuration";
 

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
+/** Tests the counting and logging of denied requests. */
 class RefusalsTest {
     private final AtomicLong nanos = new AtomicLong();
     private final Refusals refusals = new Refusals(nanos::get);

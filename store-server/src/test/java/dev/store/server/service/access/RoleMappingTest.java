@@ -9,6 +9,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
+/** Tests claim lookup and pattern matching in role rules. */
 class RoleMappingTest {
     @Test
     @ExtendWith(Seeds.class)

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the format, rotation and loss reporting of the audit log. */
 class AuditLogTest {
     private static final Caller ALICE =
             Caller.anonymous("10.0.0.1", Caller.STORE).as("alice", 7);

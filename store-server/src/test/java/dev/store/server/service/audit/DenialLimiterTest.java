@@ -12,6 +12,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/** Tests the rate limits on denials in the audit log. */
 class DenialLimiterTest {
     private static final int FILE_BYTES = 64 << 10;
     private static final int FLOOD = 5_000;

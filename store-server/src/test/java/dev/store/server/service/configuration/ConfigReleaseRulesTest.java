@@ -26,6 +26,7 @@ import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.api.v1.ConfigType;
 import org.junit.jupiter.api.Test;
 
+/** Tests content validation, schemas, canary releases and placeholders over gRPC. */
 class ConfigReleaseRulesTest extends OneConfigNode {
     @Test
     void contentThatIsNotOfItsTypeIsRefusedWithThePlace() {

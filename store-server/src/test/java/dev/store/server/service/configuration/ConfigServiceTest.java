@@ -32,6 +32,7 @@ import dev.store.server.testing.TestCluster;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests publication, rollback, deletion and retention over gRPC. */
 class ConfigServiceTest extends OneConfigNode {
     @Test
     void aPublishedEntryIsReadWithAllThatIsKnownOfIt() {

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+/** Tests configuration subscriptions and rollout status on a cluster. */
 @Timeout(120)
 class ConfigSubscribeTest {
     @RegisterExtension

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
+/** Tests the in-memory view of configuration entries. */
 class ConfigViewTest {
     private static final EntryName ONE = new EntryName("default", "g", "one");
     private static final EntryName TWO = new EntryName("default", "g", "two");

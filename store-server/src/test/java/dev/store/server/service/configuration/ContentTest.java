@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Tests the parsing and limits of each content format. */
 class ContentTest {
     private static final EntryName ENTRY = new EntryName("default", "g", "n");
 

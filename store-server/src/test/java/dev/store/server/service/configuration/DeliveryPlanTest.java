@@ -13,6 +13,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+/** Tests which versions a subscriber receives. */
 class DeliveryPlanTest {
     private static final EntryName ENTRY = new EntryName("default", "g", "n");
     private static final Instance CHOSEN = new Instance("chosen", null, Map.of());

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
+/** Tests placeholder substitution in each content format. */
 class PlaceholdersTest {
     private final Map<String, ConfigEntry> entries = new HashMap<>();
 

@@ -7,6 +7,7 @@ import dev.store.raft.v1.ConfigRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+/** Tests version numbering across restores. */
 class VersionNumbersTest {
     private static final EntryName ENTRY = new EntryName("default", "g", "n");
     private static final ClusterIncarnation RESTORED = new ClusterIncarnation("new", 50_000_000, 7);

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests a member whose registry memory budget is exhausted. */
 @Timeout(300)
 @Tag("full")
 class FullRegistryTest {

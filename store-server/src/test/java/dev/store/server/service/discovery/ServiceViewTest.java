@@ -24,6 +24,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+/** Tests the in-memory view of services. */
 class ServiceViewTest {
     private final ServiceView view = new ServiceView(new KnownServices.Changes() {
         @Override

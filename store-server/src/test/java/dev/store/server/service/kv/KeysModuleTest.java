@@ -6,6 +6,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import org.junit.jupiter.api.Test;
 
+/** Tests the memory accounting of leases. */
 class KeysModuleTest {
     @Test
     void aMemberWithoutAStateHoldsNoLeases() {

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+/** Tests the wire encoding of watch responses. */
 class WatchFrameTest {
     @Test
     void eventsReadBackAsTheyWereEncoded() throws IOException {

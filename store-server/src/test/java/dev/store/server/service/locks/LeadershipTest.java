@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests leader election with the Java client. */
 @Timeout(120)
 class LeadershipTest {
     private static final Bytes VALUE = Bytes.of("here");

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+/** Tests the permissions that claiming a host requires. */
 class HostOwnershipTest extends OneNode {
     private static @Nullable TestRights rights;
 

@@ -30,6 +30,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests getting, watching and explaining traffic policies. */
 class TrafficServiceTest extends OneNode {
     private static final String CANARY = """
             subsets: {stable: {version: 1}, canary: {version: 2}}

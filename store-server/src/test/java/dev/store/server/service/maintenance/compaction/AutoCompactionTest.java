@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests automatic compaction across restarts, leader changes and clock jumps. */
 class AutoCompactionTest {
     private static final long HOUR = Duration.ofHours(1).toMillis();
 

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the choice of the compaction revision. */
 class RetentionPlanTest {
     private static final long HOUR = Duration.ofHours(1).toMillis();
     private static final long START = 100 * HOUR;
