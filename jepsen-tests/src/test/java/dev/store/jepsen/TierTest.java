@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests which pairs of workload and fault group each matrix tier contains, and their order. */
 class TierTest {
     @Test
     void theFullMatrixHasEveryWorkloadUnderEveryGeneralGroup() {
@@ -17,7 +18,7 @@ class TierTest {
         assertThat(general)
                 .doesNotContain(FaultGroup.KILL_LEADER, FaultGroup.POWER_ALL)
                 .contains(FaultGroup.ALL);
-        // What a restore takes away only two of them can judge.
+        // Only two workloads can be checked under the restore fault.
         assertThat(Tier.FULL.pairs()).hasSize(WorkloadKind.values().length * (general.size() - 1) + 2);
     }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests that the bank checker accepts valid histories and reports each kind of anomaly. */
 class BankCheckerTest {
     private final BankChecker checker = new BankChecker(100);
 

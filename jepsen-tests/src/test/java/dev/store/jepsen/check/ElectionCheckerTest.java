@@ -6,6 +6,7 @@ import dev.store.jepsen.history.Call;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests that the election checker reports leaders that are observed out of order or that share a token. */
 class ElectionCheckerTest {
     @Test
     void leadersInOneOrderAreGood() {

@@ -6,6 +6,7 @@ import dev.store.jepsen.history.Call;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests that the exactly-once checker reports retried writes that are duplicated, lost or inconsistent. */
 class ExactlyOnceCheckerTest {
     private static List<String> problems(List<Change> changes, Call... attempts) {
         return new ExactlyOnceChecker()

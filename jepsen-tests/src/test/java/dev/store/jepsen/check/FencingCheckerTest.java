@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests that the fencing checker reports stale tokens, lost updates and grants for expired leases. */
 class FencingCheckerTest {
     private static final String COUNTER = "lock/0/count";
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests the checker of mutual exclusion and of monotonic fencing tokens. */
 class HoldersCheckerTest {
     private static final long MS = 1_000_000;
 
@@ -62,7 +63,7 @@ class HoldersCheckerTest {
                 .anyMatch(found -> found.contains(problem));
     }
 
-    /** With a lease of one second, whose grant was sent then. */
+    /** A lock grant with a lease of one second, which was requested at {@code leaseSentMs}. */
     private static Call lock(long begin, long end, long token, long leaseSentMs) {
         return Told.call("lock", "l", "owner", begin)
                 .with(Map.of("lease-sent", leaseSentMs * MS, "ttl", 1_000L))

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests that the lease checker reports leases that expire early, late or never. */
 class LeaseCheckerTest {
     private static List<String> problems(Call... calls) {
         return new LeaseChecker(Duration.ofMillis(500)).check(List.of(calls)).problems();

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes calls for tests: begin and end are places in real time, which stand for milliseconds too. */
+/**
+ * Builds register operations for test histories. Start and end are history indexes, and also serve as times in
+ * milliseconds.
+ */
 final class Line {
     static final long NEVER = -1;
 

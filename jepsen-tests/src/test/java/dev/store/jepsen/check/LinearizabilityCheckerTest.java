@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the linearizability checker on small explicit histories and on long generated ones. */
 class LinearizabilityCheckerTest {
     private final LinearizabilityChecker checker = new LinearizabilityChecker(Duration.ofSeconds(20));
 
@@ -148,7 +149,10 @@ class LinearizabilityCheckerTest {
         assertThat(register.dispensable(read(2, 3, "a", 1), List.of(written))).isTrue();
     }
 
-    /** Processes that take turns at random on a true register: each effect lies between begin and end. */
+    /**
+     * Generates a linearizable history: processes run in random order on a correct register, and each operation takes
+     * effect between its invocation and its completion.
+     */
     private static List<Call> simulate(Random random, int processes, int operations) {
         List<Call> calls = new ArrayList<>();
         long[] begin = new long[processes];
@@ -187,7 +191,7 @@ class LinearizabilityCheckerTest {
         return calls;
     }
 
-    /** Many concurrent writes and a read that none of their orders explains. */
+    /** Generates many concurrent writes, and a read that no order of them explains. */
     private static List<Call> hard(Random random) {
         List<Call> calls = new ArrayList<>();
         for (int i = 0; i < 18; i++) {

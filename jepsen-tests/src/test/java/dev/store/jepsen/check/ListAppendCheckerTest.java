@@ -8,7 +8,9 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The examples are those by which Adya (PhD thesis, MIT 1999) and Elle name the anomalies. */
+/**
+ * Tests the list-append checker with the examples by which Adya (PhD thesis, MIT 1999) and Elle define the anomalies.
+ */
 class ListAppendCheckerTest {
     private final ListAppendChecker checker = new ListAppendChecker();
 

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests the checker which requires that a live owner keeps its lock while the cluster is available. */
 class LivingOwnersCheckerTest {
-    /** Places in histories of tests stand for milliseconds. */
+    /** In test histories, an index also serves as a time in milliseconds. */
     private static final long SECOND = 1_000;
 
     @Test

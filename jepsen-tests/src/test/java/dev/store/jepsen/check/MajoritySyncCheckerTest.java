@@ -10,6 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the checker which requires that a majority has synced each acknowledged write. */
 class MajoritySyncCheckerTest {
     private final Recorder recorder = new Recorder();
     private final Recorder.Worker worker = recorder.worker();

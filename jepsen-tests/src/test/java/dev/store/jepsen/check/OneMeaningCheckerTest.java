@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests the checker which requires that revisions, versions and fencing tokens increase and are never reused. */
 class OneMeaningCheckerTest {
     @Test
     void numbersThatRiseAndMeanOneThingEachAreGood() {

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** With a snapshot that is asked for at 10, and a cluster that is gone at 20. */
+/**
+ * Tests how a history is checked across a restore. The snapshot is requested at time 10, and the cluster is lost at
+ * time 20.
+ */
 class RestoresTest {
     private static final long MS = 1_000_000;
 

@@ -13,6 +13,7 @@ import dev.store.jepsen.history.Call;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the checker that compares responses with the timeline of revisions. */
 class RevisionOrderCheckerTest {
     private static final Timeline TIMELINE = new Timeline(List.of(
             new Change(2, "k", "a"), new Change(3, "other", "x"), new Change(4, "k", "b"), new Change(5, "k", "c")));

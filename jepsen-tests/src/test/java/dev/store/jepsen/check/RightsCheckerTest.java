@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests the checker which requires that a write succeeds exactly when its client has the permission. */
 class RightsCheckerTest {
     private static List<String> problems(Call... calls) {
         return new RightsChecker("allow", "write").check(List.of(calls)).problems();

@@ -6,6 +6,7 @@ import dev.store.jepsen.history.Call;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests that the set-full checker reports lost, duplicate and unexpected elements. */
 class SetFullCheckerTest {
     private final SetFullChecker checker = new SetFullChecker();
 

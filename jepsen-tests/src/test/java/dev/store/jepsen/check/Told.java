@@ -6,7 +6,10 @@ import dev.store.jepsen.history.OpType;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes calls of any kind for tests: begin and end are places in real time, which stand for milliseconds too. */
+/**
+ * Builds operations of any kind for test histories. Start and end are history indexes, and also serve as times in
+ * milliseconds.
+ */
 record Told(String f, String key, @Nullable Object argument, long begin, Map<String, Object> facts) {
     static Told call(String f, String key, @Nullable Object argument, long begin) {
         return new Told(f, key, argument, begin, Map.of());

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests the checker which requires that subscribers receive every configuration version once and in order. */
 class VersionsCheckerTest {
     @Test
     void everyVersionInOrderIsGood() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests that the watch checker reports a violation of each watch guarantee. */
 class WatchGuaranteesCheckerTest {
     private static final Change A = new Change(2, "a", "1");
     private static final Change B = new Change(3, "b", "1");

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/** Tests the BPF programs that drop packets, by running them in a small interpreter. */
 class DropProgramTest {
     private static final int A = 0x0ac80101;
     private static final int B = 0x0ac80102;
@@ -30,7 +31,8 @@ class DropProgramTest {
         assertThat(passes(program, tcp(A, 40_000, B, 7401), 0)).isFalse();
         assertThat(passes(program, tcp(A, 40_000, RIG, 20_001), 0)).isFalse();
         assertThat(passes(program, tcp(A, 40_000, RIG, 20_002), 0)).isFalse();
-        // The proxies of others, answers to the rig, and who happens to have the same number elsewhere.
+        // These pass: packets to other nodes' proxies, responses to the harness, and the same port number on another
+        // host.
         assertThat(passes(program, tcp(A, 40_000, RIG, 20_003), 0)).isTrue();
         assertThat(passes(program, tcp(A, 20_001, RIG, 50_000), 0)).isTrue();
         assertThat(passes(program, tcp(B, 40_000, A, 20_001), 0)).isTrue();
@@ -73,7 +75,7 @@ class DropProgramTest {
         return ByteBuffer.allocate(64).putShort(12, (short) 0x0806);
     }
 
-    /** Runs a program as the kernel does. */
+    /** Interprets a classic BPF program as the kernel does. */
     private static boolean passes(String bytecode, ByteBuffer packet, long random) {
         String[] words = bytecode.split(",", -1);
         assertThat(words).hasSize(Integer.parseInt(words[0]) + 1);

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests that a copy of a directory is complete and independent, and preserves hard links. */
 class FolderCopyTest {
     @Test
     void copyHoldsAllFilesAndIsApartFromItsOriginal(@TempDir Path folder) throws IOException {

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests the faults of the TCP proxy against an echo server. */
 @Timeout(60)
 class LinkTest {
     private ServerSocket echo;
@@ -51,7 +52,7 @@ class LinkTest {
 
             assertThat(echo(socket, 7)).isEqualTo(7);
 
-            // There and back again.
+            // The delay applies in both directions.
             assertThat(System.nanoTime() - start)
                     .isGreaterThan(Duration.ofMillis(120).toNanos());
         }
@@ -155,7 +156,7 @@ class LinkTest {
         try (socket) {
             socket.getInputStream().transferTo(socket.getOutputStream());
         } catch (IOException e) {
-            // The other end is gone.
+            // The peer has closed the connection.
         }
     }
 }

@@ -21,9 +21,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests that calls and streams of a node client fail properly after all nodes have been killed. */
 @Timeout(60)
 class NodeClientTest {
-    /** gRPC ends its shared threads a second after nobody uses them any more. */
+    /** gRPC shuts down its shared threads one second after their last user has closed. */
     private static final Duration LONGER_THAN_SHARED_THREADS_LIVE = Duration.ofMillis(1_500);
 
     private Server node;
@@ -75,7 +76,7 @@ class NodeClientTest {
         assertThat(later.told.orTimeout(30, TimeUnit.SECONDS).join()).isNotNull();
     }
 
-    /** A client whose watcher has its first answer. */
+    /** Returns a client whose watcher has received its first response. */
     private NodeClient watching(Slow watcher) {
         NodeClient client = new NodeClient(link.endpoint());
         client.watch().watch(watcher);
@@ -83,7 +84,7 @@ class NodeClientTest {
         return client;
     }
 
-    /** Stalls with the first answer. */
+    /** A watch consumer that blocks on its first response. */
     private static final class Slow implements StreamObserver<WatchResponse> {
         final CompletableFuture<Void> first = new CompletableFuture<>();
         final CompletableFuture<Void> goesOn = new CompletableFuture<>();

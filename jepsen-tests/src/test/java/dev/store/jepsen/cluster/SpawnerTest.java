@@ -17,11 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests that child processes never outlive the JVM that started them. */
 @Timeout(60)
 class SpawnerTest {
     private static final Duration WAIT = Duration.ofSeconds(30);
 
-    /** Starts a child that would live for long, writes its process id to a file, and waits. */
+    /** A main class that starts a long-running child, writes the child's process id to a file, and waits. */
     static final class Parent {
         private Parent() {}
 

@@ -8,11 +8,11 @@ import dev.store.api.configuration.LiveConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** The example of docs/guides/configuration.md: its Java block is a part of this file. */
+/** The Java example of docs/guides/configuration.md. The page's Java block must be an excerpt of this file. */
 final class ConfigurationExamples {
     private ConfigurationExamples() {}
 
-    /** Runs it. */
+    /** Runs the example. */
     static void run(String endpoints, Path folder) throws InterruptedException {
         try (StoreClient store = StoreClient.connect(endpoints)) {
             store.config()

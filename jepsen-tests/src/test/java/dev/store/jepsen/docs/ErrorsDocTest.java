@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Checks that the error reference lists exactly the error codes of the API, with their properties. */
 class ErrorsDocTest {
     private final Map<String, List<String>> rows = MarkdownTable.rows("docs/reference/errors.md", "code");
 

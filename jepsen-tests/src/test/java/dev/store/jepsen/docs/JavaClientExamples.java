@@ -27,11 +27,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The examples of the README and of docs/guides/java-client.md: each Java block there is a part of this file. */
+/**
+ * The Java examples of the README and of docs/guides/java-client.md. Each Java block there must be an excerpt of this
+ * file.
+ */
 final class JavaClientExamples {
     private JavaClientExamples() {}
 
-    /** Runs all of them. */
+    /** Runs all examples. */
     static void run(StoreClient store, String endpoints) {
         readme(endpoints);
         start(endpoints);
@@ -175,7 +178,7 @@ final class JavaClientExamples {
                 .build();
     }
 
-    /** Needs a cluster with TLS, so it only compiles. */
+    /** Needs a cluster with TLS, so it is compiled but not run. */
     static StoreClient secured(String password) {
         return StoreClient.builder()
                 .endpoints("store-1:7400,store-2:7400,store-3:7400")
@@ -184,7 +187,7 @@ final class JavaClientExamples {
                 .build();
     }
 
-    /** Serves no longer than this. */
+    /** Stands in for an application that serves requests until its lease is lost. */
     private static void serveUntil(CompletableFuture<StoreException> lost) {
         System.out.println("the lease was lost: " + lost.isDone());
     }

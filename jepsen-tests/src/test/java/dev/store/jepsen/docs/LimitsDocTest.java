@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
+/** Checks that the limits reference lists exactly the limits of the API, with their values. */
 class LimitsDocTest {
     private static final Pattern CODE = Pattern.compile("`([A-Z_]+)`");
 

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/** Checks that all links and anchors in the docs resolve, and that the ADR index is complete. */
 class LinksDocTest {
     private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)#\\s]*)(?:#([^)\\s]+))?\\)");
 
@@ -55,7 +56,7 @@ class LinksDocTest {
                         assertThat(list).contains(Path.of(page).getFileName().toString()));
     }
 
-    /** The headings of a page, as links name them. */
+    /** Returns the anchors of a page's headings. */
     private static List<String> headings(String page) {
         List<String> headings = new ArrayList<>();
         for (String line : MarkdownTable.lines(page)) {

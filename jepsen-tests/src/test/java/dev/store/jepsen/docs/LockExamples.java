@@ -14,11 +14,11 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** The example of docs/guides/locks.md: its Java block is a part of this file. */
+/** The Java example of docs/guides/locks.md. The page's Java block must be an excerpt of this file. */
 final class LockExamples {
     private LockExamples() {}
 
-    /** Runs it. */
+    /** Runs the example. */
     static void run(StoreClient store) throws Exception {
         LockClient locks = store.locks(); // its locks share a lease
         locks.holding(LockSpec.exclusive("jobs/nightly"), lock -> export()); // interrupted when the lock is lost

@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The rows of a table in a document, by the code word in their first column. */
+/** Reads the rows of a Markdown table, keyed by the code span in their first column. */
 final class MarkdownTable {
     private MarkdownTable() {}
 

@@ -6,9 +6,12 @@ import dev.store.jepsen.cluster.StoreCommand;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** All commands of a page, typed into one shell in their order, so that variables and jobs live on as for a reader. */
+/**
+ * Runs all commands of a page in one shell and in order, so that variables and background jobs persist as they do for a
+ * reader.
+ */
 final class PageScript {
-    /** What the test does itself, once for all pages. */
+    /** Commands that the test runs itself, once for all pages. */
     private static final Pattern SHARED = Pattern.compile("(bin/)?store (cluster start|cluster destroy|demo)\\b.*");
 
     private static final String MARK = "@@ ";
@@ -25,7 +28,7 @@ final class PageScript {
                 .toList();
     }
 
-    /** Types all of them and holds each against what the page says. */
+    /** Runs all commands, and compares each exit code and output with the page. */
     void run(StoreCommand store) {
         StringBuilder script = new StringBuilder();
         for (int i = 0; i < commands.size(); i++) {
@@ -53,12 +56,15 @@ final class PageScript {
         assertThat(printed).as(what).matches(command.output());
     }
 
-    /** It in the script, with marks around its output. As the manual says, exit code 3 is to be tried again. */
+    /**
+     * Returns the script text for a command, with markers around its output. Exit code 3 is retried, as the manual
+     * advises.
+     */
     private static String typed(int number, TypedCommand command) {
         String body = "{ " + command.text() + "\n} </dev/null\n";
         if (command.isInAnotherTerminal()) {
-            // Of a shell of its own, so that the variable $! is left alone. The reader goes on once it has printed
-            // something.
+            // Runs in a subshell, so that {@code $!} is not changed. Like a reader, the script continues once the
+            // command has printed something.
             String other = "other-" + number;
             String typed =
                     command.text().substring(0, command.text().indexOf('#')).strip();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The manual, as somebody reads it who has just cloned the project: all that it shows is typed, on one cluster. */
+/** Runs every command in the manual on one cluster, as a new user would after cloning the project. */
 @Timeout(1_200)
 class PagesIT {
     private static final int BASE = StoreCommand.freeBasePort();

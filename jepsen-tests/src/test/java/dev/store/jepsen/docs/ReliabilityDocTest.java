@@ -7,6 +7,7 @@ import dev.store.jepsen.run.WorkloadKind;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
+/** Checks that docs/internals/reliability.md lists every workload and fault group. */
 class ReliabilityDocTest {
     private static final String DOCUMENT = "docs/internals/reliability.md";
 

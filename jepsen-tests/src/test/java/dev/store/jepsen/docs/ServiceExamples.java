@@ -20,11 +20,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The examples of docs/guides/services.md: each Java block there is a part of this file. */
+/** The Java examples of docs/guides/services.md. Each Java block there must be an excerpt of this file. */
 final class ServiceExamples {
     private ServiceExamples() {}
 
-    /** Runs all of them. */
+    /** Runs all examples. */
     static void run(StoreClient store, Path folder) throws Exception {
         registerAndCall(store, folder, InsecureChannelCredentials.create());
         policy(store);

@@ -12,15 +12,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * One fenced block of a page. A line above it that readers do not see may say why it is not run, {@code <!-- not run: it
- * takes hours -->}, or which program it needs, {@code <!-- needs etcdctl -->}.
+ * One fenced code block of a page. An HTML comment above it may say why it is not run, {@code <!-- not run: it takes
+ * hours -->}, or which program it needs, {@code <!-- needs etcdctl -->}.
  *
- * @param page the page, as a path below the root of the checkout
- * @param line where it begins
- * @param language what follows its fence; empty for a shell's
- * @param notRun why it is not run, if it is not
- * @param needs the program that it needs besides Store, if any
- * @param lines its text
+ * @param page the path of the page, relative to the checkout
+ * @param line the line on which the block starts
+ * @param language the info string after the fence; empty for shell commands
+ * @param notRun the reason why the block is not run, if there is one
+ * @param needs the program that the block needs besides Store, if any
+ * @param lines the text of the block
  */
 record Snippet(
         String page, int line, String language, Optional<String> notRun, Optional<String> needs, List<String> lines) {
@@ -72,7 +72,7 @@ record Snippet(
         return matcher.matches() ? Optional.of(matcher.group(1)) : Optional.empty();
     }
 
-    /** It for a local cluster that begins at another port than 7400. */
+    /** Returns this block with its ports changed for a local cluster whose base port is not 7400. */
     Snippet at(int basePort) {
         List<String> moved = lines.stream()
                 .map(text -> text.replace("127.0.0.1:7400", "127.0.0.1:" + basePort))
@@ -81,7 +81,7 @@ record Snippet(
         return new Snippet(page, line, language, notRun, needs, moved);
     }
 
-    /** Its text without white space. */
+    /** Returns the text without white space. */
     String squeezed() {
         return squeezed(String.join("\n", lines));
     }

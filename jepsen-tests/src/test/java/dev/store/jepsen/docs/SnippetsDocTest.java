@@ -11,7 +11,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Each block of the manual is one that a test runs, or says why not. {@link PagesIT} runs them. */
+/**
+ * Checks that each code block of the manual is either run by a test or says why it is not. {@link PagesIT} runs the
+ * blocks.
+ */
 class SnippetsDocTest {
     private final List<Snippet> snippets =
             Snippet.pages().stream().flatMap(page -> Snippet.of(page).stream()).toList();

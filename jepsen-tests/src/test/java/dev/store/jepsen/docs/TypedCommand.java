@@ -6,19 +6,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One command of a page, as a reader types it. Its comment counts: {@code # in another terminal} leaves it running, {@code ^C in
- * the other terminal} ends those first, and {@code # exit code 1} is what it must end with.
+ * One shell command of a page. Its comment is interpreted: {@code # in another terminal} leaves it running, {@code ^C
+ * in the other terminal} first interrupts such commands, and {@code # exit code 1} gives the expected exit code.
  *
- * @param at page and line of its block
- * @param text what is typed, which may have several lines
- * @param shown lines that the page shows below it, in which "…" stands for anything; none if it shows nothing
+ * @param at the page and line of its block
+ * @param text the command, which may have several lines
+ * @param shown the output that the page shows, in which "…" matches anything; empty if the page shows none
  */
 record TypedCommand(String at, String text, List<String> shown) {
     private static final String PROMPT = "$ ";
     private static final Pattern HERE_DOCUMENT = Pattern.compile("<<'(\\w+)'");
     private static final Pattern EXIT_CODE = Pattern.compile("#.* ?exit code (\\d+)");
 
-    /** The commands of a block: after prompts, with what is shown below each, or one a line. */
+    /**
+     * Parses the commands of a block. With prompts, the lines below a command are its output. Without prompts, each
+     * line is a command.
+     */
     static List<TypedCommand> of(Snippet snippet) {
         if (snippet.language().equals("yaml")) {
             String text =
@@ -57,7 +60,7 @@ record TypedCommand(String at, String text, List<String> shown) {
         return text.contains("^C in the other terminal");
     }
 
-    /** Whether it ends as the page says. */
+    /** Whether the exit code is the one that the page expects. */
     boolean accepts(int exitCode) {
         Matcher named = EXIT_CODE.matcher(text);
         if (named.find()) {
@@ -66,7 +69,7 @@ record TypedCommand(String at, String text, List<String> shown) {
         return shown.stream().anyMatch(line -> line.startsWith("store: ")) == (exitCode != 0);
     }
 
-    /** What its output looks like; anything if the page shows nothing. */
+    /** The pattern of the expected output, which matches anything if the page shows no output. */
     Pattern output() {
         if (shown.isEmpty()) {
             return Pattern.compile("(?s).*");

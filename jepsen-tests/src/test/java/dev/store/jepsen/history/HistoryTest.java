@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the recording of histories, and their EDN and JSON files. */
 class HistoryTest {
     @Test
     void whatIsWrittenAsEdnIsReadBack(@TempDir Path folder) {

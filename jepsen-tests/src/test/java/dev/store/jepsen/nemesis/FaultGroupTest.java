@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
+/** Tests the names of faults and fault groups, and the handling of faults that the machine does not support. */
 class FaultGroupTest {
     @Test
     void everyGroupIsFoundByItsWord() {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the parsing and checking of the output of {@code store watch -o json}. */
 class WatchOutputTest {
     private static final String COMPACTED = "{\"error\":{\"code\":\"COMPACTED\",\"message\":\"start_revision: 7\"}}";
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The retention of {@code store-backup}, with a stand-in for {@code store snapshot save}. */
+/** Tests the retention policy of {@code store-backup}, with a stub for {@code store snapshot save}. */
 class BackupScriptTest {
     private static final String OLDEST = "store-20200101T000000Z.snapshot";
     private static final String OLDER = "store-20200102T000000Z.snapshot";

@@ -17,7 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How {@code bin/store} finds its jars and class archives, shown by a {@code java} that prints its arguments. */
+/**
+ * Tests how {@code bin/store} finds its jars and class archives, with a fake {@code java} that prints its arguments.
+ */
 class LauncherInstallationTest {
     private static final String JAVA = """
             for argument; do

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** From a cluster of three, by the command store, into a new cluster of three. */
+/** Backs up a three-node cluster with the CLI, and restores it as a new three-node cluster. */
 @ExtendWith(SharedCluster.class)
 @Timeout(1_800)
 class BackupIT {
@@ -92,7 +92,7 @@ class BackupIT {
         return node.client().kv(CALL).get(request).getEntry().getValue().toStringUtf8();
     }
 
-    /** Starts a node that is to join, and makes it a voter. */
+    /** Starts a joining node, adds it as a learner and promotes it to a voter. */
     static void grow(Cluster cluster, Node asked, Node node) {
         node.start();
         Await.until(Await.PATIENCE, node + " as a learner", () -> {

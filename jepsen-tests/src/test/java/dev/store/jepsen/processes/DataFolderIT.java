@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A node that cannot run safely says why in one line and ends; after that it starts again as if nothing had been. */
+/**
+ * Tests start-up errors. A node that cannot run safely prints one line with the reason and exits, and starts normally
+ * once the cause is removed.
+ */
 @ExtendWith(SharedCluster.class)
 @Timeout(1_800)
 class DataFolderIT {
@@ -83,7 +86,7 @@ class DataFolderIT {
     void aFolderThatCannotBeWrittenIsNamed(Cluster cluster) {
         Node twin = cluster.newJoiner("twin");
         try {
-            // Nobody may create a folder there, not even root.
+            // No user can create a directory there, not even root.
             twin.set("node.data", "/proc/store");
             assertThat(refusal(twin)).isEqualTo(DATA_UNWRITABLE);
             assertThat(twin.logTail(20)).contains("/proc/store");

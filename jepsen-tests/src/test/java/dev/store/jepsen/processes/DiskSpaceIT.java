@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Whether the disk space of forgotten history comes back, in bytes of the data folder. */
+/** Tests that compaction frees disk space, and that a member rejects writes before its disk is full. */
 @Timeout(1_800)
 class DiskSpaceIT {
     private static final int KEYS = 50;
@@ -118,7 +118,7 @@ class DiskSpaceIT {
                 + bytes(node.data().resolve("snapshots")) / MIB + " MiB");
     }
 
-    /** Bytes of all files; a file with several names counts once, as it does on disk. */
+    /** Returns the total size of all files. A file with several hard links counts once, as it does on disk. */
     private static long bytes(Path folder) {
         Set<Object> counted = new HashSet<>();
         long[] bytes = {0};
@@ -130,7 +130,7 @@ class DiskSpaceIT {
                         bytes[0] += (Long) attributes.get("size");
                     }
                 } catch (NoSuchFileException e) {
-                    // Deleted meanwhile.
+                    // The file was deleted concurrently.
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }

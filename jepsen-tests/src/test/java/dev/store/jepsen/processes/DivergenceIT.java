@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member whose files say something else than the others', with every checksum right. */
+/**
+ * Tests divergence detection with a member whose data differs from the others' although all its checksums are valid.
+ */
 @ExtendWith(SharedCluster.class)
 @Timeout(1_800)
 class DivergenceIT {
@@ -41,7 +43,8 @@ class DivergenceIT {
         odd.start();
         cluster.awaitReady(Await.PATIENCE);
 
-        // True for the others, false there: only from here on it computes something else.
+        // The comparison is true on the other members and false on this one, so its state hash diverges at this
+        // transaction.
         Await.until(
                 Await.PATIENCE,
                 "a change that depends on the value",
@@ -64,7 +67,7 @@ class DivergenceIT {
         bringBack(cluster, odd);
     }
 
-    /** As the message says. */
+    /** Replaces the member, as its error message advises. */
     private static void bringBack(Cluster cluster, Node odd) {
         Await.until(Await.PATIENCE, odd + " to be removed", () -> {
             cluster.remove(odd);
@@ -84,7 +87,10 @@ class DivergenceIT {
         });
     }
 
-    /** The rig may not see RocksDB: a process of its own does it, with the library of the distribution. */
+    /**
+     * Changes a value in the node's database. The harness must not import RocksDB, so a separate process does it with
+     * the distribution's library.
+     */
     private void corrupt(Node node, String from, String to) throws IOException, InterruptedException {
         Path source = folder.resolve("ReplaceInStorage.java");
         try (var resource = DivergenceIT.class.getResourceAsStream("/ReplaceInStorage.java.txt")) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What docs/operations/tls.md says of a running cluster that is encrypted. */
+/** Follows docs/operations/tls.md to enable TLS and rotate the CA on a running cluster. */
 @Timeout(1_800)
 class EncryptionIT {
     @TempDir
@@ -107,7 +107,7 @@ class EncryptionIT {
         write("node.key", node.getPrivateKeyPEM());
     }
 
-    /** Whole or not at all: it is read at any time. */
+    /** Replaces a file atomically, because the nodes may read it at any time. */
     private void write(String file, String text) throws IOException {
         Path next = Files.writeString(folder.resolve("next"), text);
         Files.move(next, folder.resolve(file), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

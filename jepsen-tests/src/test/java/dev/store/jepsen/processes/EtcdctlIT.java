@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** etcd's own command, unchanged, against a cluster of three. */
+/** Runs the unmodified etcdctl against a three-node cluster. */
 @ExtendWith(SharedCluster.class)
 @Timeout(600)
 class EtcdctlIT {
@@ -54,7 +54,7 @@ class EtcdctlIT {
         return new ForeignCommand(
                 List.of(program.orElseThrow().toString()),
                 folder,
-                // A busy machine takes its time for the first passwords.
+                // Hashing the first passwords is slow on a busy machine.
                 Map.of("ETCDCTL_API", "3", "ETCDCTL_ENDPOINTS", endpoints, "ETCDCTL_DIAL_TIMEOUT", "30s"));
     }
 
@@ -207,7 +207,7 @@ class EtcdctlIT {
         awaitThreeMembers();
     }
 
-    /** Until a node that was just started has opened its port, the leader does not reach it. */
+    /** Retries the addition, because the leader cannot reach a new node until the node has opened its port. */
     private void addOnceItAnswers(Node joiner, String option) {
         String url = "http://" + joiner.name() + "@" + joiner.raftEndpoint() + "?client=" + joiner.clientEndpoint();
         Await.until(
@@ -219,7 +219,7 @@ class EtcdctlIT {
                                 == 0);
     }
 
-    /** A member that is asked for the list may hear of a change a little after it. */
+    /** Polls the member list, because the member that serves it may apply a membership change slightly later. */
     private String idOf(Node joiner) {
         Pattern line = Pattern.compile("([0-9a-f]+), started, " + joiner.name() + ", http://" + joiner.raftEndpoint());
         return Await.answer(Await.PATIENCE, joiner + " in the list", () -> {
@@ -239,7 +239,10 @@ class EtcdctlIT {
                 () -> ok("member", "list").lines().count() == 3);
     }
 
-    /** It puts for a minute, 150 a second; whether that is fast enough is for a quiet machine to say. */
+    /**
+     * The check sends 150 puts per second for a minute. Its result is not asserted, because that would need an idle
+     * machine.
+     */
     @Test
     @Tag("long")
     void itsCheckOfPerformanceComesToAVerdict() {
@@ -322,7 +325,7 @@ class EtcdctlIT {
         ok("role", "add", "reader-of-" + name);
         ok("role", "grant-permission", "reader-of-" + name, "--prefix=true", "read", name + "/");
         ok("user", "grant-role", "alice", "reader-of-" + name);
-        // It makes the role root, and gives it to the user root, by itself.
+        // etcdctl creates the role root and grants it to the user root.
         assertThat(ok("auth", "enable")).contains("Authentication Enabled");
         String root = "--user=root:correct horse";
         try {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** How long nobody's writes are acknowledged when a leader goes, measured by clients of the other two nodes. */
+/** Measures how long writes are unavailable when the leader stops, as seen by clients of the other two nodes. */
 @ExtendWith(SharedCluster.class)
 @Timeout(1_800)
 class FailoverIT {
@@ -80,7 +80,7 @@ class FailoverIT {
         return Duration.ofNanos(longest);
     }
 
-    /** Waits until so many more changes have come to a watcher. */
+    /** Waits until a watcher has received {@code more} additional events. */
     private static void awaitWrites(Cluster cluster, String prefix, int more) {
         long now = ThreeProcessesIT.revision(cluster);
         try (WatchProcess watcher = new WatchProcess(

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A program that is no part of Store, as somebody types it: a client of etcd. Closing it kills what still runs. */
+/** Runs an external program, such as an etcd client. Closing it kills the processes that are still running. */
 final class ForeignCommand implements AutoCloseable {
     private static final Duration LIMIT = Await.PATIENCE;
 
@@ -24,14 +24,18 @@ final class ForeignCommand implements AutoCloseable {
     private final Map<String, String> environment;
     private final List<Process> started = new ArrayList<>();
 
-    /** @param folder where it runs and where its output is kept */
+    /**
+     * Creates a runner.
+     *
+     * @param folder the working directory, which also holds the output
+     */
     ForeignCommand(List<String> program, Path folder, Map<String, String> environment) {
         this.program = List.copyOf(program);
         this.folder = folder;
         this.environment = Map.copyOf(environment);
     }
 
-    /** All programs of a name in the search path. */
+    /** Returns all executables with this name on the PATH. */
     static Stream<Path> find(String name) {
         return Stream.of(String.valueOf(System.getenv("PATH")).split(File.pathSeparator, -1))
                 .map(folder -> Path.of(folder, name))
@@ -39,13 +43,13 @@ final class ForeignCommand implements AutoCloseable {
     }
 
     /**
-     * How a run ended.
+     * The result of a completed run.
      *
-     * @param output what it printed, errors included
+     * @param output the standard output and standard error
      */
     record Result(int exitCode, String output) {}
 
-    /** One that goes on. */
+    /** A process that runs in the background. */
     record Running(Process process, Path output) {
         String printed() {
             try {
@@ -55,12 +59,12 @@ final class ForeignCommand implements AutoCloseable {
             }
         }
 
-        /** Waits until it has printed something. */
+        /** Waits until the process has printed this text. */
         void awaitPrinted(String text) {
             Await.until(LIMIT, "\"" + text + "\" in " + output, () -> printed().contains(text));
         }
 
-        /** SIGINT, as by ^C. */
+        /** Sends SIGINT, as Ctrl-C does. */
         void interrupt() {
             Spawner.signal(process.pid(), "INT");
         }
@@ -79,12 +83,12 @@ final class ForeignCommand implements AutoCloseable {
         }
     }
 
-    /** Runs it to its end. */
+    /** Runs the program and waits for it to exit. */
     Result run(String... arguments) {
         return start(arguments).end();
     }
 
-    /** Runs it to its end with something on its standard input. */
+    /** Runs the program with this text on its standard input, and waits for it to exit. */
     Result runWith(String input, String... arguments) {
         Path file = newFile("input-");
         try {
@@ -99,14 +103,14 @@ final class ForeignCommand implements AutoCloseable {
         return start(command).end();
     }
 
-    /** Starts it and goes on. */
+    /** Starts the program in the background. */
     Running start(String... arguments) {
         List<String> command = new ArrayList<>(program);
         command.addAll(List.of(arguments));
         return start(command);
     }
 
-    /** A new one: several commands may share the folder. */
+    /** Creates a file with a unique name, because several commands may share the directory. */
     private Path newFile(String prefix) {
         try {
             return Files.createTempFile(folder, prefix, ".txt");

@@ -17,13 +17,16 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A leader that hangs keeps its connections: nobody who waits for it hears that it will not answer. */
+/** Tests a leader that hangs. Its connections stay open, so the callers that wait for it get no error. */
 @Timeout(1_800)
 class HungLeaderIT {
-    /** Long beside an election on a busy machine. */
+    /** Much longer than an election on a busy machine. */
     private static final Duration TTL = Duration.ofSeconds(20);
 
-    /** A member that waited for the hung leader itself, and not for whichever leads, would cost its callers their time. */
+    /**
+     * With these long timeouts, a member that kept waiting for the hung leader instead of switching to the new one
+     * would fail the test.
+     */
     private static final Map<String, String> PATIENT = Map.of("peer.read-timeout", "5m", "peer.propose-timeout", "5m");
 
     @Test
@@ -40,7 +43,7 @@ class HungLeaderIT {
 
             Node hung = cluster.leader();
             hung.pause();
-            // Some of these wait at the hung leader, others at a member that has passed them on to it.
+            // Some of these writes wait at the hung leader, and others at a member that has forwarded them to it.
             List<CompletableFuture<?>> writes = new ArrayList<>();
             owners.forEach(owner -> writes.add(owner.kv().put("written/" + writes.size(), "v")));
             assertThat(cluster.awaitLeader(Await.PATIENCE)).isNotSameAs(hung);
@@ -81,7 +84,7 @@ class HungLeaderIT {
                 .build();
     }
 
-    /** Each order in which a client may try three members. */
+    /** Returns every order in which a client can try three members. */
     private static List<List<Node>> orders(List<Node> nodes) {
         return nodes.stream()
                 .flatMap(first -> nodes.stream()

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What operators do with disks and addresses: each time the right member answers, or nobody. */
+/**
+ * Tests member identity when operators replace disks, copy data directories and change addresses. Either the correct
+ * member responds, or none does.
+ */
 @Timeout(1_800)
 class IdentityIT {
     private static final Duration CALL = Duration.ofSeconds(10);
@@ -64,7 +67,7 @@ class IdentityIT {
         }
     }
 
-    /** The disk is lost, and replaced as docs/operations/cluster.md says, by somebody whose list begins with the new node. */
+    /** Replaces a lost disk as docs/operations/cluster.md describes, with the new node first in the endpoint list. */
     private Path replaceDisk(Cluster cluster, Node node) throws IOException {
         node.kill();
         Path old = node.data().resolveSibling("old-disk");
@@ -82,7 +85,7 @@ class IdentityIT {
         return old;
     }
 
-    /** What is refused for now may be typed again. */
+    /** Runs a command, and retries it after a temporary error. */
     private static void succeeds(StoreCommand store, String... arguments) {
         Await.until(Await.PATIENCE, String.join(" ", arguments), () -> {
             String[] patiently = Stream.concat(Stream.of(arguments), Stream.of("--timeout", "60s"))
@@ -93,7 +96,7 @@ class IdentityIT {
         });
     }
 
-    /** Together with the third it would be a majority that does not know what was acknowledged. */
+    /** The old disk and the third node would form a majority that lacks acknowledged writes. */
     private static void anOldDiskDoesNotAnswerForItsSuccessor(Node replaced, Path oldDisk, Node third)
             throws IOException {
         Path successor = replaced.data().resolveSibling("successor");

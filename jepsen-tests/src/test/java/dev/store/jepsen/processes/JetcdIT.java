@@ -35,7 +35,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** etcd's client for Java, unchanged, against a cluster of three: what its documentation shows. */
+/** Runs the documented examples of jetcd, etcd's Java client, unmodified against a three-node cluster. */
 @ExtendWith(SharedCluster.class)
 @Timeout(300)
 class JetcdIT {

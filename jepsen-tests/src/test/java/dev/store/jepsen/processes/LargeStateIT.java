@@ -33,24 +33,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Members are given a state that is larger than the heap of any of them, while the others serve.
+ * Tests that members catch up on a state that is larger than their heap, while the other members keep serving.
  *
- * <p>System properties make it a trial at real size: {@code store.state-keys} entries whose values have {@code
- * store.state-bytes} together, prepared once as {@code bin/jepsen prepare} does, on nodes with the settings and the memory that
- * users get. {@code store.steps} names the steps, so that each can be tried by itself: see docs/internals/reliability.md.
+ * <p>System properties run it at production size: {@code store.state-keys} keys with {@code store.state-bytes} bytes of
+ * values in total. That state is prepared once, as {@code bin/jepsen prepare} does, and the nodes use the default
+ * settings and memory. {@code store.steps} selects the steps. See docs/internals/reliability.md.
  */
 @Tag("long")
 @Timeout(3_600)
 class LargeStateIT {
     private static final long STATE_BYTES = Long.getLong("store.state-bytes", 320 << 20);
-    /** 0 for entries of 1 MB that are put by the test itself. */
+    /** With 0, the test itself writes values of 1 MB. */
     private static final long PREPARED_KEYS = Long.getLong("store.state-keys", 0);
 
     private static final int VALUE_BYTES = 1_000_000;
     private static final Duration PAUSE = Duration.ofSeconds(12);
     private static final Duration WAIT = Await.PATIENCE.multipliedBy(4);
 
-    /** The state outlives the log, and a snapshot is taken every few seconds. */
+    /** The log is much smaller than the state, and a snapshot is taken every few seconds. */
     private static final Map<String, String> SETTINGS = Map.of(
             "snapshot.log-bytes", "32MiB",
             "snapshot.keep-log-entries", "10",
@@ -59,17 +59,17 @@ class LargeStateIT {
 
     private final Random random = new Random(3);
 
-    /** How a member comes to need all of the state. */
+    /** The reasons why a member needs a full snapshot. */
     private enum Step {
-        /** Its disk was emptied. */
+        /** The member's disk was wiped. */
         WIPED,
-        /** It is a fourth one. */
+        /** The member is added as a fourth one. */
         ADDED,
-        /** Another took the place of one that is gone for good. */
+        /** The member replaces one that is permanently lost. */
         REPLACED,
-        /** It was away while more was written than the log keeps. */
+        /** The member was down while more was written than the log retains. */
         AWAY,
-        /** It restarts with an empty disk, replaces itself, and is paused while it receives the snapshot. */
+        /** The member restarts with an empty disk, replaces itself, and is paused while it receives the snapshot. */
         PAUSED
     }
 
@@ -101,7 +101,8 @@ class LargeStateIT {
         if (PREPARED_KEYS == 0) {
             return Cluster.start(3, SETTINGS);
         }
-        // One node makes it in a third of the time, and two more members are two more trials.
+        // One node prepares the state in a third of the time, and adding the other two members tests two more
+        // transfers.
         PreparedState state = PreparedState.of(PreparedState.root(), 1, PREPARED_KEYS, STATE_BYTES, System.out);
         return Cluster.start(new Layout(1, Map.of(), false, false, false, false, List.of(), state));
     }
@@ -119,7 +120,7 @@ class LargeStateIT {
                 } else if (step != Step.AWAY) {
                     MembershipIT.addLearner(cluster, node, WAIT);
                 }
-                // What was written before it came, and what is written meanwhile.
+                // The node must catch up on both the earlier writes and the concurrent ones.
                 cluster.awaitRevision(node, ThreeProcessesIT.revision(cluster), WAIT);
                 MembershipIT.promote(cluster, node);
                 report(step, node, start, writes);
@@ -182,7 +183,7 @@ class LargeStateIT {
                 .equals(replaced.name()));
     }
 
-    /** The node that will need all of the state, not started. */
+    /** Returns the node that will need a full snapshot, not yet started. */
     private Node prepare(Step step, Cluster cluster, StoreClient client, SteadyWrites writes) {
         Node node = step == Step.ADDED ? cluster.newJoiner(newName(cluster)) : newestFollower(cluster);
         switch (step) {
@@ -206,7 +207,7 @@ class LargeStateIT {
             case AWAY -> {
                 long last = node.client().status().getLog().getLastIndex();
                 node.kill();
-                // Values of a megabyte, or it would take hours until the log is cut.
+                // Uses values of one megabyte, because small ones would take hours to get the log purged.
                 Await.until(WAIT, "a log that begins after " + last, () -> {
                     client.kv().put(Bytes.of("away"), value()).join();
                     return cluster.leader().client().status().getLog().getFirstIndex() > last + 1;
@@ -217,7 +218,7 @@ class LargeStateIT {
         return node;
     }
 
-    /** The first node stays: it is the one that the client knows from the start. */
+    /** Never returns the first node, because that is the client's initial endpoint. */
     private static Node newestFollower(Cluster cluster) {
         List<Node> followers = cluster.followers();
         return followers.get(followers.size() - 1);
@@ -239,7 +240,7 @@ class LargeStateIT {
                 writes.longestMillis());
     }
 
-    /** What each process has taken at most, by proc(5); empty where there is none. */
+    /** Returns the peak resident memory of each process, from proc(5); empty on systems without it. */
     private static Map<String, Long> residentMib(Cluster cluster) {
         Map<String, Long> most = new TreeMap<>();
         for (Node node : cluster.live()) {
@@ -259,7 +260,7 @@ class LargeStateIT {
         return Bytes.of(bytes);
     }
 
-    /** One client that puts 100 kB after another, to few keys. */
+    /** One client that continuously writes values of 100 kB to a few keys. */
     private static final class SteadyWrites implements AutoCloseable {
         private static final int KEYS = 20;
 
@@ -302,7 +303,7 @@ class LargeStateIT {
             return count;
         }
 
-        /** They go on: none has failed. */
+        /** Checks that the writes continue and that none has failed. */
         void requireMore() {
             int before = count();
             Await.until(WAIT, "further writes", () -> {

@@ -16,11 +16,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
+/** Tests lease expiry and keepalives on real processes, across leader changes. */
 @ExtendWith(SharedCluster.class)
 @Timeout(1_800)
 class LeaseIT {
     private static final Duration WAIT = Await.PATIENCE;
-    /** An end is late by up to the time to live after a change of leader, and by the election; see lease.proto. */
+    /** After a leader change, a lease can expire late by up to its TTL plus the election time; see lease.proto. */
     private static final Duration LATE = Duration.ofMinutes(1);
 
     private final Recorder recorder = SharedCluster.newRecorder();
@@ -79,7 +80,8 @@ class LeaseIT {
         paused.pause();
         keepAliveUntilAcknowledged(owner, cluster);
         paused.resume();
-        // The paused leader wakes up believing that the lease has long ended; it must not be believed.
+        // When the paused leader resumes, the lease has long expired by its clock. It must not report that to the
+        // client.
         assertThat(owner.keepAlive(paused, Duration.ofSeconds(3)).orElse(15_000L))
                 .isEqualTo(15_000L);
         cluster.awaitReady(WAIT);

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
+/** Tests adding, promoting, replacing and removing members on real processes. */
 @ExtendWith(SharedCluster.class)
 @Timeout(1_800)
 class MembershipIT {
@@ -107,12 +108,15 @@ class MembershipIT {
                 .isEqualTo(code);
     }
 
-    /** Until the new node answers it cannot be added; an attempt whose answer was lost may have added it. */
+    /**
+     * Adds a learner with retries. The new node cannot be added until it responds, and an attempt whose response was
+     * lost may have succeeded.
+     */
     static void addLearner(Cluster cluster, Node node) {
         addLearner(cluster, node, WAIT);
     }
 
-    /** As above; a change ends only once all of the state has arrived. */
+    /** The same with a timeout. The membership change completes only after the node has received the whole state. */
     static void addLearner(Cluster cluster, Node node, Duration limit) {
         Await.until(limit, node + " as a learner", () -> {
             if (members(cluster).stream().noneMatch(member -> member.getName().equals(node.name()))) {
@@ -131,7 +135,7 @@ class MembershipIT {
         });
     }
 
-    /** The role of a member; unknown if there is none of that name. */
+    /** Returns the role of a member, or the unspecified role if no member has that name. */
     static MemberRole roleOf(Cluster cluster, String name) {
         return members(cluster).stream()
                 .filter(member -> member.getName().equals(name))

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the README says, typed by somebody who has just cloned the project. */
+/** Follows the README's quick start, as a new user would after cloning the project. */
 @Timeout(1_800)
 class NewcomerIT {
     private static final Duration WAIT = Await.PATIENCE;
@@ -115,7 +115,10 @@ class NewcomerIT {
         assertThat(result.output()).contains("127.0.0.1:" + base).doesNotContain("Exception");
     }
 
-    /** As under cron, where no locale speaks of UTF-8, or with one that is not installed. What the command runs keeps the locale of the caller. */
+    /**
+     * Runs without a UTF-8 locale, as under cron, and with a locale that is not installed. Child commands must keep the
+     * caller's locale.
+     */
     private static void keysWithAccentsStayApartWithoutALocale(StoreCommand store) {
         StoreCommand.Result typed = store.shell(
                 "export LC_ALL=C; bin/store put loc/$'\\xc3\\xa9' 1 && bin/store put loc/$'\\xc3\\xbc' 2"
@@ -144,7 +147,9 @@ class NewcomerIT {
         return store.run(all.toArray(String[]::new));
     }
 
-    /** Nobody sees when a watch has begun, so puts until the screen shows one. */
+    /**
+     * Puts repeatedly until the watcher prints an event, because its output does not show when the watch has started.
+     */
     private static void putUntilSeen(StoreCommand store, File screen) {
         int[] number = {0};
         Await.until(WAIT, "a put on the watcher's screen", () -> {

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Programs of the Java client, each with one client made once, while operators do what they do to a cluster: once each, on one
- * cluster. {@code bin/jepsen matrix --tier operations} is the long form.
+ * Runs applications with long-lived Java clients while each operator procedure is applied once to their cluster.
+ * {@code bin/jepsen matrix --tier operations} is the long form.
  */
 @Timeout(900)
 class OperationsIT {

@@ -64,7 +64,7 @@ final class Patroni implements AutoCloseable {
         Await.until(Await.PATIENCE, "Patroni to go on: " + running.output(), () -> lastSeen() >= before + 5);
     }
 
-    /** A field of Patroni's status; empty while it cannot be asked. */
+    /** Returns a field of Patroni's status; empty while Patroni is unreachable. */
     String status(String field) {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + restPort + "/patroni"))
                 .timeout(CALL)
@@ -90,7 +90,7 @@ final class Patroni implements AutoCloseable {
         }
     }
 
-    /** SIGTERM has Patroni stop PostgreSQL first; if it does not, nothing must be left behind all the same. */
+    /** Sends SIGTERM, on which Patroni stops PostgreSQL. If it does not, this method kills the remaining processes. */
     @Override
     public void close() throws IOException, InterruptedException {
         running.process().destroy();
@@ -139,7 +139,7 @@ final class Patroni implements AutoCloseable {
         return found.orElseThrow().toString();
     }
 
-    /** PostgreSQL refuses to be run by root. */
+    /** PostgreSQL refuses to run as root. */
     private static List<String> asPostgres(String program) {
         return isRoot()
                 ? List.of("setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups", program)

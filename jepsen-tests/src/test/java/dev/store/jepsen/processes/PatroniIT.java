@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Patroni, unchanged, keeps the state of a real PostgreSQL in Store, through etcd's API and through Consul's. */
+/** Runs an unmodified Patroni with a real PostgreSQL on Store, through the etcd API and through the Consul API. */
 @Timeout(600)
 class PatroniIT {
     private static final Duration CALL = Duration.ofSeconds(5);

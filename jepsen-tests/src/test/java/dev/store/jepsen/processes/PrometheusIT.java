@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Prometheus itself, with the rules that come with Store, watches a cluster of three that it finds by Store. */
+/**
+ * Runs a real Prometheus with Store's alerting rules against a three-node cluster, which it finds through Store's
+ * service discovery.
+ */
 @ExtendWith(SharedCluster.class)
 @Timeout(600)
 class PrometheusIT {

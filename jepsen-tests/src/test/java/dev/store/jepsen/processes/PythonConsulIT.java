@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Python's client of Consul, unchanged, against a cluster of three of which one is dead. */
+/** Runs the unmodified Python client of Consul against a three-node cluster with one node down. */
 @ExtendWith(SharedCluster.class)
 @Timeout(600)
 class PythonConsulIT {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Python's client of etcd, unchanged, against a cluster of three. */
+/** Runs the unmodified Python client of etcd against a three-node cluster. */
 @ExtendWith(SharedCluster.class)
 @Timeout(600)
 class PythonEtcd3IT {

@@ -32,12 +32,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A short random run; another seed, or a longer one, by {@code -Dstore.seed=N -Djepsen.seconds=N}. */
+/**
+ * A short Jepsen run with random faults. {@code -Dstore.seed=N -Djepsen.seconds=N} selects another seed or duration.
+ */
 @ExtendWith(SharedCluster.class)
 @Timeout(1_800)
 class RandomFaultsIT {
     private static final String[] KEYED = {"read", "local-read", "write", "cas", "delete"};
-    /** What needs nothing but processes: here the cluster is shared, and on loopback. */
+    /** Only process faults, because this cluster is shared and runs on loopback. */
     private static final List<Fault> FAULTS =
             List.of(Fault.KILL_LEADER, Fault.KILL_ONE, Fault.KILL_ALL, Fault.PAUSE_LEADER, Fault.PAUSE_ONE);
 
@@ -62,7 +64,7 @@ class RandomFaultsIT {
             while (System.nanoTime() < end) {
                 nemesis.strike(FAULTS.get(random.nextInt(FAULTS.size())));
             }
-            // Faults that stop all nodes may have left no time for anything else (seed 45728785122207).
+            // Faults that stop all nodes may have left too little time for operations (seed 45728785122207).
             Await.until(Await.PATIENCE, THIN + " answers", () -> answered(recorder.history()) >= THIN);
         }
         cluster.awaitReady(Await.PATIENCE);

@@ -30,11 +30,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An application lives through the loss of its cluster, which is restored from a backup at the same addresses. */
+/**
+ * Tests an application that keeps running while its cluster is lost and then restored from a backup at the same
+ * addresses.
+ */
 @Timeout(1_800)
 class RestoreIT {
     private static final String ENTRY = "shop/prices";
-    /** Longer than the restore takes: what is lost before was lost by the restore. */
+    /** The TTL is longer than the restore takes, so only the restore can cause the loss of the lock. */
     private static final LockSpec DOOR = LockSpec.exclusive("door").ttl(Duration.ofMinutes(1));
 
     @TempDir
@@ -51,7 +54,8 @@ class RestoreIT {
             app.watch().prefix("").resnapshotWhenCompacted().start(seen.as("lasting"));
             ConfigPlan plan = app.config().follow().entry(ENTRY).cachedIn(folder.resolve("last-known"));
             try (LiveConfig live = plan.open()) {
-                // The lease that all locks of a client share is older than the backup, and so is in it.
+                // All locks of a client share one lease. It is granted before the backup here, so the backup contains
+                // it.
                 app.locks()
                         .lock(LockSpec.exclusive("other").ttl(Duration.ofMinutes(1)))
                         .join();
@@ -98,7 +102,7 @@ class RestoreIT {
                 .build();
     }
 
-    /** The steps are those of the manual, "Two of three are lost". */
+    /** Follows the manual's steps for recovering from the loss of two of three members. */
     @Test
     void whatTheSurvivorOfThreeHasBecomesANewClusterForTheSameClients() {
         try (Cluster cluster = Cluster.start(3, Map.of("cluster.name", "shop"));
@@ -126,7 +130,7 @@ class RestoreIT {
         }
     }
 
-    /** All data folders are gone; the steps are those of the manual. */
+    /** Deletes all data directories, and restores the cluster with the manual's steps. */
     private void restore(Cluster cluster, StoreCommand store) {
         for (Node node : cluster.nodes()) {
             node.kill();
@@ -171,7 +175,10 @@ class RestoreIT {
                 .isPresent());
     }
 
-    /** What watches were told: who when it began, then who and which key or end. */
+    /**
+     * Records the callbacks of watches: the watcher's name when it starts, then its name with each key or with the
+     * reason for closing.
+     */
     private static final class Sightings {
         private final Set<String> all = ConcurrentHashMap.newKeySet();
 

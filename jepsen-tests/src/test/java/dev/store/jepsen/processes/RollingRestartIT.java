@@ -16,11 +16,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What an upgrade does: every node is stopped with SIGTERM and started again, one after the other, under writes. */
+/** Tests a rolling restart under writes, as in an upgrade: each node in turn is stopped with SIGTERM and restarted. */
 @ExtendWith(SharedCluster.class)
 @Timeout(1_800)
 class RollingRestartIT {
-    /** What a quiet machine keeps far below: one election, and no waiting for what has gone. */
+    /**
+     * An upper bound that an idle machine stays far below. A write waits for at most one election, and never for a
+     * stopped node.
+     */
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(30);
 
     @Test
@@ -38,7 +41,7 @@ class RollingRestartIT {
                 node.start();
                 cluster.awaitReady(Await.PATIENCE);
             }
-            // Perhaps none of them led when it was stopped.
+            // It is possible that no node was the leader when it was stopped.
             Node leader = cluster.leader();
             int before = handOvers(leader);
             assertThat(leader.terminate(Await.PATIENCE)).isZero();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The first five minutes with a secured cluster, as docs/operations/security.md describes them. */
+/** Tests the first steps with a secured cluster, as docs/operations/security.md describes them. */
 @Timeout(600)
 class SecureClusterIT {
     @TempDir
@@ -32,7 +32,7 @@ class SecureClusterIT {
                         folder.resolve("home").toString(),
                         "STORE_LOCAL_DIR",
                         folder.resolve("cluster").toString(),
-                        // The nodes end before the optimizing compiler has paid for the cores that it takes.
+                        // The nodes run too briefly to gain from the optimizing compiler.
                         "STORE_SERVER_JVM_OPTS",
                         "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1",
                         "PATH",

@@ -16,12 +16,12 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Gives tests a running cluster of three, the same one for as long as they pass: starting it costs seconds. After each
- * test every node is brought back and all members must hold the same; after a failure the logs are kept and the next test
- * gets a new cluster.
+ * A JUnit extension that provides a running three-node cluster. Tests share it, because a start takes seconds. After
+ * each test, all nodes are restarted if necessary and their state hashes must be equal. After a failure, the logs are
+ * saved and the next test gets a new cluster.
  */
 final class SharedCluster implements BeforeEachCallback, AfterEachCallback, ParameterResolver {
-    /** Logs and snapshots so small that a follower which was away for a moment needs a snapshot. */
+    /** Settings with such a short log that a follower needs a snapshot after a brief outage. */
     static final Map<String, String> SMALL_LOG = Map.of(
             "snapshot.log-bytes", "1MiB",
             "snapshot.interval", "0s",
@@ -33,7 +33,7 @@ final class SharedCluster implements BeforeEachCallback, AfterEachCallback, Para
     private static @Nullable Cluster cluster;
     private static @Nullable Recorder recorder;
 
-    /** A history of the running test, kept if it fails. */
+    /** Returns a recorder for the current test. Its history is saved if the test fails. */
     static Recorder newRecorder() {
         Recorder fresh = new Recorder();
         recorder = fresh;
@@ -87,7 +87,7 @@ final class SharedCluster implements BeforeEachCallback, AfterEachCallback, Para
         return cluster;
     }
 
-    /** Where logs and histories of a failed test are kept. */
+    /** Returns the directory for the logs and histories of a failed test. */
     static Path failures(ExtensionContext context) {
         return Path.of(
                 "target",

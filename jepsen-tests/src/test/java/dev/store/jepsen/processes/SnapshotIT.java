@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
+/** Tests when snapshots are taken, and that a lagging follower catches up from one without gaps in its watches. */
 @ExtendWith(SharedCluster.class)
 @Timeout(1_800)
 class SnapshotIT {
@@ -46,7 +47,7 @@ class SnapshotIT {
             newest.add(leader.client().status().getLog().getSnapshotIndex());
         }
 
-        // One may have been due already.
+        // One snapshot may already have been due.
         assertThat(newest.stream().distinct()).hasSizeLessThanOrEqualTo(2);
     }
 
@@ -61,7 +62,7 @@ class SnapshotIT {
             Node leader = cluster.awaitLeader(WAIT);
             writeUntilTheLogIsCut(leader, prefix, applied);
             back.run();
-            // The cluster serves meanwhile.
+            // The cluster stays available while the follower catches up.
             for (int i = 0; i < 20; i++) {
                 process.writeUntilAcknowledged(leader, prefix + "meanwhile" + i, "m" + i);
             }
@@ -78,7 +79,7 @@ class SnapshotIT {
         }
     }
 
-    /** The proof that a snapshot is needed: the first entry still in the leader's log is one that the follower lacks. */
+    /** Writes until the leader has purged entries that the follower lacks, so that the follower needs a snapshot. */
     private void writeUntilTheLogIsCut(Node leader, String prefix, long applied) {
         String value = "x".repeat(VALUE);
         int[] number = {0};

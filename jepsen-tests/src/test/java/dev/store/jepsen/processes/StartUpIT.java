@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * How long a cluster that was stopped takes until it has a leader again, when all nodes start together with the memory that
- * the product gives them. The test prints the times; {@code store.state-keys} sets the number of keys, and {@code
- * store.rounds} the number of starts.
+ * Measures how long a stopped cluster takes to elect a leader when all nodes start together with the default memory.
+ * The test prints the times. {@code store.state-keys} sets the number of keys, and {@code store.rounds} the number of
+ * starts.
  */
 @Tag("long")
 @Timeout(1_800)

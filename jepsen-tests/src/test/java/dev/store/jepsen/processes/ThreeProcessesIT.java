@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
+/** Tests replication, durability, linearizable reads and idempotent retries on three real processes. */
 @ExtendWith(SharedCluster.class)
 @Timeout(1_800)
 class ThreeProcessesIT {
@@ -124,7 +125,7 @@ class ThreeProcessesIT {
         Optional<Long> written = process.write(leader, key, "after");
         assertThat(written).isPresent();
         old.resume();
-        // It still takes itself for the leader: a read may fail now, but must not answer with what was before.
+        // The node still believes that it is the leader. A read may fail now, but must not return a stale value.
         for (int i = 0; i < 50; i++) {
             process.read(old, key);
         }
@@ -154,7 +155,7 @@ class ThreeProcessesIT {
         join(killer);
         leader.start();
         cluster.awaitReady(WAIT);
-        // The memory of the answers is in the state, so also the one that was away has it.
+        // The deduplication table is replicated state, so the node that was down has it too.
         assertThat(client.again(leader, prefix + 39, "o39")).isPresent();
         Timeline timeline = WatchProcess.timeline(cluster.leader(), prefix, before + 1, revision(cluster));
         assertThat(new dev.store.jepsen.check.ExactlyOnceChecker()

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The launcher runs the start-up training in the environment of the user's node. */
+/**
+ * Tests that the launcher's start-up training does not touch the user's data, although it runs in the environment of
+ * the user's node.
+ */
 @Tag("long")
 @Timeout(600)
 class TrainingIT {

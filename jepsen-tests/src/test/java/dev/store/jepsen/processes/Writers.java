@@ -12,7 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/** Clients that put one new key after the other. */
+/** Background clients that continuously put new keys, and record which writes were acknowledged. */
 final class Writers {
     private static final int WRITERS = 3;
 
@@ -24,7 +24,11 @@ final class Writers {
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean stopped;
 
-    /** @param under what the names of their keys begin with */
+    /**
+     * Creates the writers.
+     *
+     * @param under the prefix of their keys
+     */
     Writers(StoreClient client, String under) {
         this.client = client;
         this.under = under;

@@ -8,9 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Says what a program that reads an earlier answer would miss in a later one. What was added is no difference. */
+/**
+ * Compares an earlier JSON output with a later one, and lists what a program would miss in the later one. Added fields
+ * are allowed.
+ */
 final class Additions {
-    /** What depends on the moment, or is said in words that may change. */
+    /** Fields whose values depend on timing, or are text for humans that may change. */
     private static final Set<String> OF_THE_MOMENT = Set.of("hint", "message", "remaining_ms", "refused");
 
     private final boolean values;
@@ -20,12 +23,12 @@ final class Additions {
         this.values = values;
     }
 
-    /** What is missing in {@code now}, or of another kind. */
+    /** Lists the fields that are missing in {@code now} or have another type. */
     static List<String> missingShape(JsonElement before, JsonElement now) {
         return compare(false, before, now);
     }
 
-    /** The same, or another value. */
+    /** Lists the fields that are missing in {@code now}, or have another type or value. */
     static List<String> missingContent(JsonElement before, JsonElement now) {
         return compare(true, before, now);
     }

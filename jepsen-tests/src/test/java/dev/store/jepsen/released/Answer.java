@@ -11,11 +11,11 @@ import com.google.gson.JsonSyntaxException;
 import dev.store.jepsen.cluster.StoreCommand;
 
 /**
- * What the command {@code store} answered to a line, as programs read it.
+ * The machine-readable result of one {@code store} command.
  *
- * @param command the line without {@code store}
- * @param exitCode how it ended
- * @param output its JSON
+ * @param command the command line without {@code store}
+ * @param exitCode the exit code
+ * @param output the JSON output
  */
 record Answer(String command, int exitCode, JsonElement output) {
     private static final Gson GSON =
@@ -38,7 +38,7 @@ record Answer(String command, int exitCode, JsonElement output) {
         try {
             return text.isEmpty() ? JsonNull.INSTANCE : JsonParser.parseString(text);
         } catch (JsonSyntaxException e) {
-            // Wrong usage is told in words, and a text is printed as it is.
+            // Usage errors and raw values are printed as plain text.
             return new JsonPrimitive(text);
         }
     }

@@ -16,20 +16,26 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
-/** What the Java client keeps on disk of configuration and services, written by one that has a cluster and read by one that has none. */
+/**
+ * Tests the Java client's disk caches of configuration and services. A connected client writes them, and a client
+ * without a cluster reads them.
+ */
 final class ClientCaches {
     private static final String SERVICE = "web";
     private static final String ENTRY = "pay/limits.yaml";
 
     private ClientCaches() {}
 
-    /** Has a client fill them. */
+    /** Fills the caches with a connected client. */
     static void fill(String endpoint, Path folder) {
         follow(endpoint, folder);
         Await.until(Await.PATIENCE, "files of a service and an entry in " + folder, () -> files(folder) >= 2);
     }
 
-    /** What a client knows from them that reaches nobody: the service's instances, and a value of the entry. */
+    /**
+     * Returns what a client without a reachable cluster reads from the caches: the service's instances, and a value of
+     * the entry.
+     */
     static List<String> read(Path folder) {
         return follow("127.0.0.1:" + Ports.free(), folder);
     }

@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What one release left in the resources of this package: what it stored, and what it answered to the commands of
- * {@code writes.txt} and {@code reads.txt}. {@link ReleaseRecorder} makes it.
+ * The recorded fixtures of one release: its stored data, and its output for the commands in {@code writes.txt} and
+ * {@code reads.txt}. {@link ReleaseRecorder} creates them.
  *
- * @param folder named after the commit
+ * @param folder the resource directory, which is named after the commit
  */
 record Release(Path folder) {
     /** The files that the recorded commands name. */
@@ -27,7 +27,7 @@ record Release(Path folder) {
 
     private static final Path ALL = Path.of("src", "test", "resources", "released");
 
-    /** All releases whose data must open. */
+    /** All recorded commits. Their data must still open. */
     static Stream<Release> all() {
         try (Stream<Path> entries = Files.list(ALL)) {
             return entries.filter(Files::isDirectory).sorted().map(Release::new).toList().stream();
@@ -36,7 +36,7 @@ record Release(Path folder) {
         }
     }
 
-    /** All releases that programs were written against. */
+    /** The released commits, whose command output must also stay compatible. */
     static Stream<Release> promised() {
         return Stream.of("f19ef70", "c3596341").map(Release::shared).map(Release::new);
     }
@@ -46,7 +46,7 @@ record Release(Path folder) {
         return ALL.resolve(name);
     }
 
-    /** The data folder of its only node, as a killed process left it. */
+    /** The data directory of its only node, as a killed process left it. */
     Path data() {
         return folder.resolve("data.zip");
     }
@@ -56,12 +56,12 @@ record Release(Path folder) {
         return folder.resolve("backup.store");
     }
 
-    /** Its configuration entries as files. */
+    /** The exported configuration entries. */
     Path export() {
         return folder.resolve("export");
     }
 
-    /** The command {@code store} for a node, in a folder with the files that the commands name. */
+    /** Returns the {@code store} command for a node, in a directory that contains the input files. */
     static StoreCommand command(Path folder, Node node) {
         for (String input : INPUTS) {
             try {
@@ -90,14 +90,14 @@ record Release(Path folder) {
         return folder.resolve("contexts.yaml");
     }
 
-    /** Types the commands of a file and returns what they answered, one line each. */
+    /** Runs the commands in a file, one per line, and returns their results. */
     static List<Answer> type(StoreCommand store, String commands) {
         return read(shared(commands)).stream()
                 .map(line -> Answer.of(store, line))
                 .toList();
     }
 
-    /** What this release answered to the commands of a file. */
+    /** Returns this release's recorded results for the commands in a file. */
     List<Answer> answers(String commands) {
         return read(answersTo(commands)).stream().map(Answer::parse).toList();
     }
@@ -106,7 +106,7 @@ record Release(Path folder) {
         return folder.resolve(commands.replace(".txt", ".jsonl"));
     }
 
-    /** What a client kept on disk. */
+    /** The Java client's disk caches. */
     Path caches() {
         return folder.resolve("caches");
     }

@@ -19,9 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Makes a {@link Release} of the checkout that it runs in. It is no test, and runs only where it is named: in a built checkout of the
- * commit, {@code mvn -Dfast -pl jepsen-tests -am test -Dtest=ReleaseRecorder -Dsurefire.failIfNoSpecifiedTests=false
- * -Drelease=COMMIT}. For a commit that does not have it, copy this package and its resources there.
+ * Records a {@link Release} of the current checkout. It is not a test, and runs only when selected by name. In a built
+ * checkout of the commit, run {@code mvn -Dfast -pl jepsen-tests -am test -Dtest=ReleaseRecorder
+ * -Dsurefire.failIfNoSpecifiedTests=false -Drelease=COMMIT}. If that commit lacks this class, copy this package and its
+ * resources into it.
  */
 class ReleaseRecorder {
     @TempDir
@@ -65,7 +66,10 @@ class ReleaseRecorder {
         Files.writeString(release.contexts(), Files.readString(folder.resolve(Release.CONTEXTS)));
     }
 
-    /** Its lease stands still while no node runs, so it is held in each build that opens the folder. */
+    /**
+     * Leaves a held lock in the data. Lease time does not advance while no node runs, so the lock is still held when a
+     * later build opens the directory.
+     */
     private static void leaveALockBehind(StoreCommand store) {
         File output = store.newOutput();
         Process holder = store.start(output, "lock", "jobs", "--ttl", "1d", "--owner", "nightly");

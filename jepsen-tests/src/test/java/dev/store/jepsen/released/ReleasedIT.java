@@ -22,7 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What earlier commits stored opens whole, and what they answered to programs is answered still. */
+/**
+ * Tests backward compatibility: the data of earlier commits opens completely, and commands still give compatible JSON
+ * output and exit codes.
+ */
 @Timeout(1_800)
 class ReleasedIT {
     private static final String ALL = "dev.store.jepsen.released.Release#all";
@@ -106,7 +109,7 @@ class ReleasedIT {
         }
     }
 
-    /** Programs were promised what the released commit answers; the others are here for what they stored. */
+    /** Only released commits promise compatible output. The other recorded commits are there for their stored data. */
     @ParameterizedTest
     @MethodSource("dev.store.jepsen.released.Release#promised")
     void commandsThatChangeSomethingAnswerAsTheyDid(Release release) {

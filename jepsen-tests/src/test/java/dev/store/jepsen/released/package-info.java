@@ -1,4 +1,4 @@
-/** What a release offered and stored goes on working. */
+/** Backward-compatibility tests with the recorded data and command output of earlier releases. */
 @NullMarked
 package dev.store.jepsen.released;
 

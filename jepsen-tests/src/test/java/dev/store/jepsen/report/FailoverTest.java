@@ -11,6 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+/** Tests how failover times are computed from a history. */
 class FailoverTest {
     private static final long MS = 1_000_000;
 
@@ -20,7 +21,7 @@ class FailoverTest {
     void itEndsWithTheFirstWriteThatWasSentWhenAllHarmWasDone() {
         line(1, 900, OpType.INVOKE, "write", null, Map.of());
         line(9, 950, OpType.INVOKE, "nemesis-kill-leader", null, Map.of());
-        // Sent before the end of the leader, which may have answered it.
+        // This write was sent before the leader was killed, so the old leader may have acknowledged it.
         line(1, 1_010, OpType.OK, "write", null, Map.of());
         line(2, 1_100, OpType.INVOKE, "read", null, Map.of());
         line(2, 1_110, OpType.OK, "read", null, Map.of());

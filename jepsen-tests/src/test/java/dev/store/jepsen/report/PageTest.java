@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests the HTML report of a run. */
 class PageTest {
     private final Recorder recorder = new Recorder();
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the summary of several runs, and its Markdown and JSON files. */
 public class SummaryTest {
     private final RunRecord good = record("set", "kill", RunRecord.VALID, figures(100, 2, "kill-all"), List.of());
     private final RunRecord bad = record("set", "kill", RunRecord.VIOLATION, figures(10, 1, "kill-one"), List.of());
@@ -69,13 +70,13 @@ public class SummaryTest {
         assertThat(Files.readString(folder.resolve("summary.json"))).contains("\"medianSeconds\": 1.5");
     }
 
-    /** Figures of so many operations and faults that bit. */
+    /** Returns run statistics with the given numbers of successful operations and effective faults. */
     public static Figures figures(long ok, int bites, String fault) {
         Figures.Strike strike = new Figures.Strike(fault, 1, 2, 0.5, true);
         return new Figures(ok, 1, 0, List.of(), java.util.Collections.nCopies(bites, strike), List.of());
     }
 
-    /** What a run leaves. */
+    /** Returns the record of a run. */
     public static RunRecord record(String workload, String fault, String status, Figures figures, List<String> faults) {
         return new RunRecord(workload, fault, "--seed 7", "b1", status, 1, 0, 9, Map.of(), List.of(), faults, figures);
     }

@@ -16,6 +16,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests that the checkers of each workload are applied to a history, including a saved one. */
 class JudgeTest {
     private final Recorder recorder = new Recorder();
     private final Recorder.Worker worker = recorder.worker();

@@ -15,9 +15,10 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests that an aborted run closes all clients and proxies of its workloads. */
 @Timeout(600)
 class LaneIT {
-    /** One for each proxy that listens. */
+    /** Returns the accept threads, one for each listening proxy. */
     private static Set<Thread> proxies() {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().equals("jepsen-link"))

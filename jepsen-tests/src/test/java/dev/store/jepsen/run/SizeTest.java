@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.store.jepsen.nemesis.FaultGroup;
 import org.junit.jupiter.api.Test;
 
+/** Tests the options that set the initial state and the number of extra clients. */
 class SizeTest {
     @Test
     void runNamesTheSizeThatRepeatsIt() {

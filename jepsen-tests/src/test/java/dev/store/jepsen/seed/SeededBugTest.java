@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/** Checks that the source text that each seeded bug replaces still exists in the product. */
 class SeededBugTest {
     @ParameterizedTest
     @EnumSource(SeededBug.class)
@@ -42,7 +43,7 @@ class SeededBugTest {
                 .isInstanceOf(RigException.class);
     }
 
-    /** The root of the checkout; here nothing need be built. */
+    /** Returns the root of the checkout, which need not be built. */
     private static Path root() {
         Path here = Path.of("").toAbsolutePath();
         return Files.isDirectory(here.resolve("store-raft")) ? here : here.resolveSibling("");

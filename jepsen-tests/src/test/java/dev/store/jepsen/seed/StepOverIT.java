@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The steps of the manual, "Crash loop on a bad log entry", on nodes that one key ends. */
+/** Follows the manual's steps for "Crash loop on a bad log entry", with nodes that are patched to crash on one key. */
 @Timeout(1_800)
 class StepOverIT {
     private static final int FATAL = 70;
@@ -70,7 +70,7 @@ class StepOverIT {
         }
     }
 
-    /** As a supervisor does, starts again whatever has ended, until a member names the entry. */
+    /** Restarts crashed nodes, as a supervisor does, until a member logs the position of the bad entry. */
     private static String nameOfTheEntry(Cluster cluster) {
         return Await.answer(Await.PATIENCE.multipliedBy(2), "a member that names the entry", () -> {
             for (Node node : cluster.nodes()) {

@@ -24,6 +24,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests how a matrix or campaign is saved and resumed. */
 class SeriesTest {
     private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
     private final List<Cell> done = new ArrayList<>();
@@ -155,7 +156,7 @@ class SeriesTest {
                 new CampaignPlan(WorkloadKind.SET, FaultGroup.KILL_LEADER, 5, 60, 3, 7, false, Size.NONE, false);
         Campaign stopped = new Campaign(plan);
         assertThat(stopped.run(series(RunRecord.VALID))).isTrue();
-        // Two bites a round: three rounds.
+        // Two faults take effect in each round, so three rounds are needed.
         assertThat(done).extracting(Cell::seed).containsExactly(7L, 8L, 9L);
         assertThat(stopped.bites()).isEqualTo(6);
 
@@ -212,7 +213,7 @@ class SeriesTest {
                 .hasMessageContaining("--seed: 8 (expected: none, or 7");
     }
 
-    /** A series of runs that end so, in each of which two faults bite. */
+    /** Returns a series whose runs have this status, with two effective faults each. */
     private Series series(String status) {
         return new Series(
                 folder,

@@ -7,6 +7,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests that a watcher is not considered caught up before a node has responded to it. */
 @Timeout(60)
 class WatchProcessTest {
     @Test

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The agent, catalog and health routes beside the real Consul. */
+/** Compares the agent, catalog and health routes with a real Consul. */
 @Timeout(900)
 class CatalogIT {
     private static final String REGISTER = "agent/service/register";
@@ -234,7 +234,7 @@ class CatalogIT {
         }
     }
 
-    /** Repeats the query as a client does, because Consul also wakes for changes that do not show. */
+    /** Repeats the query as a client does, because Consul also wakes it for changes that do not affect the result. */
     private void wakes(ConsulHttp server, String query, String write, String body, String expected) {
         String blocking = query + (query.contains("?") ? "&" : "?") + "wait=2m&index=";
         var waiting =
@@ -325,7 +325,7 @@ class CatalogIT {
         differs("replace-keeps-maintenance", "agent/health/service/id/b", "/AggregatedStatus");
     }
 
-    /** Consul's shortest time for this is a minute, and it looks every 30 s. */
+    /** Consul's minimum for this timeout is one minute, and Consul checks it every 30 s. */
     @Test
     void onlyACriticalCheckWithATimeRemovesItsService() {
         String removing = "{'TTL':'1h','Status':'passing','DeregisterCriticalServiceAfter':'1s'}";

@@ -52,7 +52,10 @@ final class CatalogMirror implements AutoCloseable {
         put("agent/service/register", body);
     }
 
-    /** A write that Store must refuse with status 400 and a text that names the field, while Consul answers otherwise. */
+    /**
+     * Sends a write that Store must reject with status 400 and a message that names the field, while Consul responds
+     * differently.
+     */
     void refused(String difference, String path, String body, String field) {
         ConsulPair.Responses responses = send(path, body);
         responses.differs(comparison, difference);

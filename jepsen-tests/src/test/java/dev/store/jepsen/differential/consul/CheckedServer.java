@@ -19,8 +19,9 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
 /**
- * An HTTP and an HTTPS server on loopback for active checks. {@code /status/N} answers with that status, {@code /redirect/N/PATH}
- * redirects with that status, and {@code /strict} passes only a POST with a certain header and body.
+ * An HTTP and an HTTPS server on loopback for active checks. {@code /status/N} responds with that status,
+ * {@code /redirect/N/PATH} redirects with that status, and {@code /strict} accepts only a POST with a certain header
+ * and body.
  */
 final class CheckedServer implements AutoCloseable {
     private static final String PASSWORD = "password";

@@ -404,7 +404,7 @@ class KeysAndSessionsIT {
                     .contains(id));
             long released = tensOfSecondsSince(renewed);
             Await.until(Await.PATIENCE, "the end of the lock delay", () -> {
-                // Renewing an ended session must not extend its lock delay.
+                // Renewing an expired session must not extend its lock delay.
                 side.send("PUT", "session/renew/" + id, "");
                 return side.send("PUT", "kv/~k?acquire=" + next, "").json().getAsBoolean();
             });

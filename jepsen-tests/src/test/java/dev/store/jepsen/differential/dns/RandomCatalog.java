@@ -8,7 +8,10 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import org.xbill.DNS.Type;
 
-/** Draws changes of a small catalog, and names that may or may not exist in it. It avoids the listed differences. */
+/**
+ * Generates random changes of a small catalog, and names that may or may not exist in it. It avoids the listed
+ * differences.
+ */
 final class RandomCatalog {
     private static final List<String> NODES = List.of("r1", "r2", "r3.example");
     static final List<String> SERVICES = List.of("alpha", "Alpha", "beta", "gam_ma");

@@ -1,4 +1,4 @@
-/** Differential tests of DNS, beside the DNS interface of a real Consul server. */
+/** Differential tests of DNS against the DNS interface of a real Consul server. */
 @NullMarked
 package dev.store.jepsen.differential.dns;
 

@@ -68,7 +68,7 @@ final class Envoy implements AutoCloseable {
         return RawHttp.send(port, method + " " + path + " HTTP/1.1", all, new byte[0]);
     }
 
-    /** The port of the instance that answers a GET, or else the status. */
+    /** Returns the port of the instance that responds to a GET, or else the HTTP status. */
     int reached(String host, String path) {
         RawHttp.Head response = get(host, path);
         return response.status() == 200 ? Integer.parseInt(response.header("instance")) : response.status();

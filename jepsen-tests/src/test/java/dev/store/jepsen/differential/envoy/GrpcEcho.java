@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A gRPC instance on loopback. It borrows one method of Store's API, and answers it with its own port. */
+/** A gRPC instance on loopback. It implements one method of Store's API, and responds with its own port. */
 final class GrpcEcho implements AutoCloseable {
     private static final MethodDescriptor<XdsBootstrapRequest, XdsBootstrapResponse> METHOD =
             XdsGrpc.getBootstrapMethod();
@@ -45,7 +45,7 @@ final class GrpcEcho implements AutoCloseable {
         return server.getPort();
     }
 
-    /** Calls a service through a proxy several times, and returns the ports of the instances that answered. */
+    /** Calls a service through a proxy several times, and returns the ports of the instances that responded. */
     static Set<Integer> call(Envoy envoy, String service, int times) {
         ManagedChannel channel = Grpc.newChannelBuilder(
                         "127.0.0.1:" + envoy.port(), InsecureChannelCredentials.create())

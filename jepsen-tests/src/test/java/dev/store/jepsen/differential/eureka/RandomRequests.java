@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Draws requests on a few applications and ids, so that they often meet earlier state. It avoids the listed differences. */
+/**
+ * Generates random requests on a few applications and ids, so that they often affect earlier state. It avoids the
+ * listed differences.
+ */
 final class RandomRequests {
     private static final List<String> APPLICATIONS = List.of("RANDOM-A", "RANDOM-B");
 

@@ -1,4 +1,4 @@
-/** Differential tests of the Eureka interface, beside the server in {@code integrations/peers/eureka-server}. */
+/** Differential tests of the Eureka interface against the server in {@code integrations/peers/eureka-server}. */
 @NullMarked
 package dev.store.jepsen.differential.eureka;
 
