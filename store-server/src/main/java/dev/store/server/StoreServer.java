@@ -49,6 +49,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -184,8 +185,10 @@ public final class StoreServer implements AutoCloseable {
         NodeTls tls = NodeTls.open(
                 settings.tls(), settings.node().name(), settings.access().svidAuthorities());
         NodeThreads threads = new NodeThreads();
-        List<ServerModule> faces = Stream.concat(BuiltInModules.of(threads).stream(), more.stream())
-                .toList();
+        Map<Boolean, List<ServerModule>> enabled = Stream.concat(BuiltInModules.of(threads).stream(), more.stream())
+                .collect(Collectors.partitioningBy(module -> module.isEnabled(settings)));
+        enabled.getOrDefault(false, List.of()).forEach(ServerModule::close);
+        List<ServerModule> faces = enabled.getOrDefault(true, List.of());
         RecordFeed feed = new RecordFeed(
                 faces.stream().flatMap(face -> face.views().stream()).toList(),
                 failure -> fatal.fatal("a view in memory failed", failure));

@@ -1,6 +1,7 @@
 package dev.store.server.core.http;
 
 import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessGrpc;
@@ -9,69 +10,42 @@ import dev.store.api.v1.LoginResponse;
 import dev.store.raft.Caller;
 import dev.store.raft.access.Demand;
 import dev.store.raft.access.Rights;
-import dev.store.server.core.grpc.CertificateName;
-import dev.store.server.core.grpc.Encryption;
 import dev.store.server.core.grpc.Gate;
 import dev.store.server.core.grpc.GrpcPort;
+import dev.store.server.core.grpc.LocalChannel;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptors;
-import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.Server;
-import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.stub.ClientCalls;
-import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.netty.util.AttributeKey;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/** The services of the node's gRPC port, called without a socket for whoever sent a request. */
+/** Calls the node's gRPC services through a {@link LocalChannel}, on behalf of the sender of an HTTP request. */
 public final class Calls implements AutoCloseable {
     /** What requests come through that are no calls of a gRPC service. */
     private static final String HTTP = "http";
 
     private static final AttributeKey<String> INTERFACE = AttributeKey.valueOf("store-interface");
     private static final int LIMIT_SECONDS = 10;
-    private static final Map<String, Metadata.Key<String>> SPAN = Stream.of("traceparent", "tracestate")
-            .collect(Collectors.toUnmodifiableMap(
-                    name -> name, name -> Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER)));
 
-    private final Server services;
-    private final ManagedChannel channel;
+    private final LocalChannel channel;
     private final Gate gate;
 
     Calls(GrpcPort grpc) throws IOException {
         gate = grpc.gate();
-        String name = "http-" + UUID.randomUUID();
-        services = grpc.startWithin(name);
-        channel = InProcessChannelBuilder.forName(name).build();
+        channel = new LocalChannel(grpc);
     }
 
-    /** Makes calls in the name of the one who sent a request. */
+    /** Returns a channel whose calls are authenticated as the sender of the request. */
     public Channel by(ServiceRequestContext request) {
-        Origin caller = Origin.of(request);
-        Metadata who = proof(request);
-        putOrigin(request, who);
-        putSpan(request, who);
-        if (caller.encrypted()) {
-            who.put(Encryption.HEADER, "true");
-        }
-        if (caller.certificateName() != null) {
-            who.put(CertificateName.HEADER, caller.certificateName());
-        }
-        return ClientInterceptors.intercept(
-                channel, MetadataUtils.newAttachHeadersInterceptor(who), PermissionChecks.markOnCall(request));
+        return ClientInterceptors.intercept(channel.as(client(request)), PermissionChecks.markOnCall(request));
     }
 
     /** Makes a call with one answer. */
@@ -105,12 +79,7 @@ public final class Calls implements AutoCloseable {
 
     /** Exchanges a password for a token, for who sent a request. */
     CompletableFuture<LoginResponse> logIn(ServiceRequestContext request, LoginRequest login) {
-        Metadata from = new Metadata();
-        putOrigin(request, from);
-        return call(
-                ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(from)),
-                AccessGrpc.getLoginMethod(),
-                login);
+        return call(channel.unauthenticated(client(request)), AccessGrpc.getLoginMethod(), login);
     }
 
     /** The users and rights that calls are held against. */
@@ -147,14 +116,7 @@ public final class Calls implements AutoCloseable {
     }
 
     private CompletableFuture<Caller> authenticate(ServiceRequestContext request, BiConsumer<Rights, Caller> check) {
-        Origin caller = Origin.of(request);
-        String route = route(request);
-        return gate.admit(
-                proof(request),
-                caller.certificateName(),
-                Caller.anonymous(caller.address(), HTTP).through(via(request), route),
-                route,
-                check);
+        return channel.authorize(client(request), HTTP, check);
     }
 
     /** Names the interface that a request belongs to, for the audit log and for the records that the request writes. */
@@ -171,34 +133,20 @@ public final class Calls implements AutoCloseable {
         return request.method() + " " + request.path();
     }
 
-    private static void putOrigin(ServiceRequestContext request, Metadata headers) {
-        headers.put(GrpcPort.FOR, Origin.of(request).address());
-        headers.put(GrpcPort.INTERFACE, via(request));
-        headers.put(GrpcPort.ROUTE, route(request));
-    }
-
-    private static Metadata proof(ServiceRequestContext request) {
-        Metadata proof = new Metadata();
-        String authorization = request.request().headers().get(HttpHeaderNames.AUTHORIZATION);
-        if (authorization != null) {
-            proof.put(Gate.AUTHORIZATION, authorization);
-        }
-        return proof;
-    }
-
-    /** Of which span the request is a part, if it is traced. */
-    private static void putSpan(ServiceRequestContext request, Metadata headers) {
-        SPAN.forEach((name, key) -> {
-            String value = request.request().headers().get(name);
-            if (value != null) {
-                headers.put(key, value);
-            }
-        });
+    private static LocalChannel.Client client(ServiceRequestContext request) {
+        Origin origin = Origin.of(request);
+        RequestHeaders headers = request.request().headers();
+        return new LocalChannel.Client(
+                new LocalChannel.Peer(origin.address(), origin.certificateName(), origin.encrypted()),
+                headers.get(HttpHeaderNames.AUTHORIZATION),
+                via(request),
+                route(request),
+                headers.get("traceparent"),
+                headers.get("tracestate"));
     }
 
     @Override
     public void close() {
-        channel.shutdownNow();
-        services.shutdownNow();
+        channel.close();
     }
 }

@@ -1,6 +1,8 @@
 package dev.store.server.core.module;
 
+import dev.store.api.v1.MemberRole;
 import dev.store.raft.Replica;
+import dev.store.raft.ReplicaInfo;
 import dev.store.server.core.access.Accounts;
 import dev.store.server.core.grpc.Gate;
 import dev.store.server.core.grpc.Headers;
@@ -12,6 +14,7 @@ import dev.store.server.core.quota.Quotas;
 import dev.store.server.core.records.Records;
 import dev.store.server.core.snapshot.SnapshotStreams;
 import dev.store.server.settings.ServerSettings;
+import java.time.Duration;
 
 /**
  * What lies beneath all faces of a node.
@@ -41,4 +44,17 @@ public record Core(
         GrpcMembers members,
         SnapshotStreams snapshots,
         NodeFigures figures,
-        NodeThreads threads) {}
+        NodeThreads threads) {
+    /**
+     * Runs a periodic job on the timer thread, but only while this member is the leader and is ready. The job must not block.
+     * Leadership can be lost during a run, so the job's writes need their own preconditions.
+     */
+    public void everyOnLeader(Duration interval, String name, Runnable job) {
+        threads.every(interval, name, () -> {
+            ReplicaInfo info = replica.info();
+            if (info.role() == MemberRole.MEMBER_ROLE_LEADER && info.ready()) {
+                job.run();
+            }
+        });
+    }
+}

@@ -4,6 +4,7 @@ import dev.store.api.error.StoreException;
 import dev.store.server.core.grpc.MemoryUse;
 import dev.store.server.core.metrics.Figures;
 import dev.store.server.core.records.RecordView;
+import dev.store.server.settings.ServerSettings;
 import java.io.IOException;
 import java.util.List;
 
@@ -12,6 +13,11 @@ import java.util.List;
  * all alike: it calls the methods below in their order, the two that end something perhaps without the ones before.
  */
 public interface ServerModule {
+    /** Whether the module runs on this node. A disabled module feeds no view and opens nothing: only {@link #close} is called. */
+    default boolean isEnabled(ServerSettings settings) {
+        return true;
+    }
+
     /** Views in memory that it answers from. They are fed from the first applied change on, before {@link #open}. */
     default List<RecordView> views() {
         return List.of();

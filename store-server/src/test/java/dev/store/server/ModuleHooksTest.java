@@ -1,0 +1,77 @@
+package dev.store.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.server.core.module.Core;
+import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerModule;
+import dev.store.server.core.records.RecordView;
+import dev.store.server.settings.ServerSettings;
+import dev.store.server.settings.SettingsLoader;
+import dev.store.server.settings.SettingsSources;
+import dev.store.server.testing.TestCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests disabled modules and leader-only jobs. */
+class ModuleHooksTest {
+    private final AtomicInteger leaderRuns = new AtomicInteger();
+    private final AtomicInteger ticks = new AtomicInteger();
+    private final ServerModule jobs = (core, ports) -> {
+        core.everyOnLeader(Duration.ofMillis(10), "leader", leaderRuns::incrementAndGet);
+        core.threads().every(Duration.ofMillis(10), "tick", ticks::incrementAndGet);
+    };
+
+    @Test
+    void leaderRunsTheJobAndSkipsADisabledModule(@TempDir Path directory) throws IOException {
+        try (StoreServer node = start(directory, false)) {
+            TestCluster.await("the leader job", () -> leaderRuns.get() > 0);
+            assertThat(node.replica().isLeader()).isTrue();
+        }
+    }
+
+    @Test
+    void nodeThatIsNotTheLeaderDoesNotRunTheJob(@TempDir Path directory) throws IOException {
+        try (StoreServer node = start(directory, true)) {
+            TestCluster.await("ten ticks", () -> ticks.get() > 10);
+            assertThat(node.replica().isLeader()).isFalse();
+            assertThat(leaderRuns).hasValue(0);
+        }
+    }
+
+    private StoreServer start(Path directory, boolean join) throws IOException {
+        Map<String, String> flags = new HashMap<>(Map.of("http.listen", "", "dns.listen", ""));
+        flags.put("node.data", directory.toString());
+        flags.put("client.listen", "127.0.0.1:" + TestCluster.freePort());
+        flags.put("raft.listen", "127.0.0.1:" + TestCluster.freePort());
+        flags.put("cluster.join", Boolean.toString(join));
+        return StoreServer.start(
+                SettingsLoader.load(new SettingsSources(null, Map.of(), flags)).settings(),
+                (reason, cause) -> {},
+                List.of(jobs, new Disabled()));
+    }
+
+    private static final class Disabled implements ServerModule {
+        @Override
+        public boolean isEnabled(ServerSettings settings) {
+            return false;
+        }
+
+        @Override
+        public List<RecordView> views() {
+            throw new AssertionError("a disabled module was asked for its views");
+        }
+
+        @Override
+        public void open(Core core, Ports ports) {
+            throw new AssertionError("a disabled module was opened");
+        }
+    }
+}
