@@ -48,18 +48,18 @@ import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** All commands, as picocli knows them. */
+/** Builds the picocli model of all commands and configures their help output. */
 final class CommandTree {
-    /** Options that many commands share have at least this order, and a heading of their own. */
+    /** Shared options have at least this order, and are listed under a separate heading. */
     private static final int SHARED_ORDER = 100;
 
-    /** Less is refused by picocli; a narrow terminal breaks the lines itself. */
+    /** The smallest width that picocli accepts. A narrower terminal wraps the lines itself. */
     private static final int HELP_COLUMNS_MIN = 55;
 
     private static final int HELP_COLUMNS_MAX = 110;
     private static final String SHARED_SECTION = "sharedOptions";
 
-    /** Commands and groups of them by their first word, in the order of the help. */
+    /** The top-level commands and command groups by name, in the order in which the help lists them. */
     private static final Map<String, Function<Context, Object>> BRANCHES = branches();
 
     private CommandTree() {}
@@ -67,13 +67,12 @@ final class CommandTree {
     /** Runs a command line and returns its exit code. */
     static int execute(String[] args, Context context) {
         String[] words = FirstWords.understood(args);
-        // Describing all commands takes longer than running one. Completion is about all, and so are help and
-        // suggestions.
+        // Building all commands takes longer than running one. Only completion, help and suggestions need them all.
         boolean one = words.length > 0 && BRANCHES.containsKey(words[0]) && !words[0].equals("completion");
         return build(one ? List.of(words[0]) : BRANCHES.keySet(), context).execute(words);
     }
 
-    /** The tree. */
+    /** Builds the tree with all commands. */
     static CommandLine build(Context context) {
         return build(BRANCHES.keySet(), context);
     }
@@ -133,7 +132,7 @@ final class CommandTree {
         root.setColorScheme(Help.defaultColorScheme(context.terminal().colours() ? Ansi.ON : Ansi.OFF));
         root.setUsageHelpWidth(
                 Math.max(HELP_COLUMNS_MIN, Math.min(context.terminal().columns(), HELP_COLUMNS_MAX)));
-        // An argument that begins with '@' is no file to read arguments from, nor is one of a command that is run.
+        // Disable picocli's @file expansion, both for our arguments and for those of a child command.
         root.setExpandAtFiles(false);
         root.setCaseInsensitiveEnumValuesAllowed(true);
         root.setUsageHelpLongOptionsMaxWidth(34);
@@ -166,7 +165,7 @@ final class CommandTree {
         }
     }
 
-    /** Lines that go on with a sentence are joined, so that it is broken only where the terminal ends. */
+    /** Renders the description. Joins lines that continue a sentence, so that it wraps only at the terminal's width. */
     private static String description(Help help) {
         UsageMessageSpec usage = help.commandSpec().usageMessage();
         if (usage.description().length == 0) {

@@ -13,13 +13,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
+/** The {@code store completion} command: print the shell completion script for bash or zsh. */
 @Command(
         name = "completion",
-        header = "Print the script that completes command lines in bash or zsh.",
+        header = "Print the shell completion script for bash or zsh.",
         footer = {
             "",
             "Examples:",
-            "  source <(store completion bash)           for this shell",
+            "  source <(store completion bash)           for the current shell",
             "  store completion bash > ~/.local/share/bash-completion/completions/store",
             "  source <(store completion zsh)            in ~/.zshrc, for every zsh"
         })
@@ -40,7 +41,7 @@ final class CompletionCommand implements Callable<Integer> {
         this.context = context;
     }
 
-    /** Shells with a script. The names are what users type. */
+    /** The supported shells. The constant names are the command-line values. */
     enum Shell {
         bash,
         zsh
@@ -50,7 +51,7 @@ final class CompletionCommand implements Callable<Integer> {
     public Integer call() {
         return Guard.run(context, false, () -> {
             if (spec != null) {
-                // picocli's script serves both: under zsh it loads bashcompinit by itself.
+                // picocli's script works in both shells: under zsh it loads bashcompinit.
                 context.print(AutoComplete.bash("store", spec.root().commandLine()));
             }
             return ExitCode.OK;

@@ -9,11 +9,11 @@ import dev.store.cli.keys.RangeCommand;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the plain forms of the commands used most, without picocli. */
+/** Parses simple forms of the most frequent commands without picocli, which reduces their start-up time. */
 final class FastLane {
     private FastLane() {}
 
-    /** The command, ready to be called; null if picocli must read it. */
+    /** Returns the parsed command, or null if the arguments need picocli. */
     static @Nullable Callable<Integer> parse(String[] args, Context context) {
         if (args.length < 2) {
             return null;
@@ -44,7 +44,7 @@ final class FastLane {
                     return null;
                 }
             } else if (!command.flag(arg)) {
-                // A value that looks like an option is for picocli to judge.
+                // Leave a value that looks like an option to picocli.
                 if (i + 1 == args.length
                         || args[i + 1].isEmpty()
                         || args[i + 1].charAt(0) == '-'

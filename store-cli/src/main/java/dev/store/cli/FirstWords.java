@@ -3,11 +3,11 @@ package dev.store.cli;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What people try before they know the commands, as the commands that they mean. */
+/** Translates conventional spellings, such as {@code --version} and {@code help}, into Store's commands. */
 final class FirstWords {
     private FirstWords() {}
 
-    /** {@code --version}, {@code -v} and {@code help [COMMAND]}; all else as it is. */
+    /** Rewrites {@code --version}, {@code -v} and {@code help [COMMAND]}, and returns other arguments unchanged. */
     static String[] understood(String[] args) {
         if (args.length == 0) {
             return args;

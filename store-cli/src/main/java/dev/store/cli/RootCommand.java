@@ -4,17 +4,18 @@ import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
 import picocli.CommandLine.Command;
 
+/** The top-level {@code store} command, whose help lists all other commands. */
 @Command(
         name = "store",
-        header = "Configuration, service instances and locks in a replicated store.",
+        header = "A replicated store for configuration, service discovery and locks.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
-            "First steps:",
-            "  store cluster start          three members on this machine",
+            "Getting started:",
+            "  store cluster start          start three members on this machine",
             "  store put greeting hello",
             "  store get greeting",
-            "  store watch greeting         in another terminal, then put again",
+            "  store watch greeting         run in another terminal, then put again",
             "",
             "Exit codes: 0 success, 1 not found or condition false, 2 wrong usage,",
             "3 unavailable, 4 outcome unknown, 5 conflict with the current state,",

@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
-/** The command {@code store}. */
+/** The entry point of the {@code store} command-line client. */
 public final class Store {
     private static final int BUFFER_BYTES = 16 * 1024;
 
     private Store() {}
 
-    /** Runs one command and ends the process with its exit code. */
+    /** Runs one command and exits the process with its exit code. */
     public static void main(String[] args) {
         Map<String, String> environment = System.getenv();
         Context context = new Context(
@@ -28,7 +28,7 @@ public final class Store {
                 new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES),
                 new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8),
                 Terminal.of(environment));
-        // Not exit: shutdown hooks have nothing to do here, and running them takes time.
+        // Halt instead of exit: the shutdown hooks have nothing to do at this point, and running them takes time.
         Runtime.getRuntime().halt(run(args, context));
     }
 
@@ -43,8 +43,8 @@ public final class Store {
             @Nullable Callable<Integer> fast = FastLane.parse(args, context);
             return fast != null ? fast.call() : CommandTree.execute(args, context);
         } catch (Exception e) {
-            context.err().println("store: a defect of this command: " + e);
-            context.err().println("  Please report it with what follows.");
+            context.err().println("store: internal error: " + e);
+            context.err().println("  This is a bug. Please report it with the stack trace below.");
             e.printStackTrace(context.err());
             return ExitCode.FAILED;
         }

@@ -7,9 +7,9 @@ import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** What somebody may have meant who typed a word that is none. */
+/** Computes the "Did you mean" suggestions for an unknown command or option. */
 final class Suggestions {
-    /** Names of other tools for what these commands do. */
+    /** Maps the command names of other tools to the equivalent Store commands. */
     private static final Map<String, String> ELSEWHERE = Map.ofEntries(
             Map.entry("list", "range"),
             Map.entry("ls", "range"),
@@ -35,7 +35,7 @@ final class Suggestions {
 
     private Suggestions() {}
 
-    /** Commands and options of a command that are close to the word, the closest first; at most two. */
+    /** Returns up to two subcommands or options that are closest to the unknown word. */
     static List<String> of(CommandSpec command, String word) {
         String typed = word.toLowerCase(Locale.ROOT);
         String elsewhere = command.parent() == null ? ELSEWHERE.get(typed) : null;

@@ -9,7 +9,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Arguments are text. Bytes that are none reach a JVM as U+FFFD, each the same, and two different keys would become one.
+ * Rejects arguments that are not valid UTF-8. The JVM decodes every invalid byte as U+FFFD, so two different keys would
+ * otherwise become the same key.
  */
 final class TypedArguments {
     private static final char REPLACED = '\uFFFD';
@@ -17,16 +18,18 @@ final class TypedArguments {
     private TypedArguments() {}
 
     /**
-     * Why arguments cannot be taken; null if they can.
+     * Returns an error message if an argument is not valid UTF-8, and null otherwise.
      *
-     * @param typed the command line as the system has it, where it can be read: whoever typed U+FFFD itself may have it
+     * @param typed the file with the raw command line; if it is readable and contains a real U+FFFD, that character is
+     *     accepted
      */
     static @Nullable String trouble(String[] args, Path typed) {
         for (int i = 0; i < args.length; i++) {
             int at = args[i].indexOf(REPLACED);
             if (at >= 0 && !isText(typed)) {
                 return "argument " + (i + 1) + ", character " + (at + 1)
-                        + ": bytes that are not UTF-8 (expected: text in UTF-8; other bytes come from a file or standard input)";
+                        + ": bytes that are not UTF-8 (expected: UTF-8 text; pass binary data in a file or"
+                                + " on standard input)";
             }
         }
         return null;

@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Tells what is wrong with a command line, in the words of who typed it. */
+/** Reports command-line parse errors in terms of what the user typed, with suggestions. */
 final class UsageError {
     private static final Pattern JSON = Pattern.compile("(?i)(-o|--output=)\\s*json");
     private static final Pattern EXPECTED = Pattern.compile("\\(expected: (.*)\\)$");
@@ -50,7 +50,7 @@ final class UsageError {
     }
 
     private static String message(ParameterException e, String unmatched) {
-        // Without the option that is none, picocli misses what would have come after it.
+        // After an unknown option, picocli also reports the arguments after it as missing. Report the cause instead.
         if (unmatched.startsWith("-")) {
             return "Unknown option: '" + unmatched + "'";
         }
@@ -58,7 +58,7 @@ final class UsageError {
             boolean group = !e.getCommandLine().getSubcommands().isEmpty();
             return group
                     ? "Unknown command: '" + unmatched + "'"
-                    : "\"" + unmatched + "\": one argument too many (expected: quotes around what holds blanks)";
+                    : "\"" + unmatched + "\": too many arguments (expected: quotes around an argument that contains spaces)";
         }
         ArgSpec argument = e.getArgSpec();
         String value = e.getValue();
@@ -92,6 +92,6 @@ final class UsageError {
         if (!suggestions.isEmpty()) {
             return "Did you mean " + String.join(" or ", suggestions) + "?";
         }
-        return unmatched.startsWith("-") ? "If it is no option, put -- before it." : "";
+        return unmatched.startsWith("-") ? "If it is not an option, put -- before it." : "";
     }
 }

@@ -18,16 +18,18 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+/** The {@code store version} command: show the version and commit of the client and of the members. */
 @Command(
         name = "version",
-        header = "Show the version and commit of this command and of the members.",
+        header = "Show the version and commit of the client and of the members.",
         description =
-                "Members that do not answer in time (a second unless --timeout gives more) are left out; exit code 0 all the same.",
+                "Members that do not respond in time (1s, unless --timeout allows more) are omitted. The"
+                        + " exit code is still 0.",
         footer = {"", "Examples:", "  store version", "  store version --client"})
 final class VersionCommand extends CallCommand {
     private static final long USUAL_MILLIS_OF_EACH = 1_000;
 
-    @Option(names = "--client", order = 1, description = "Ask no member.")
+    @Option(names = "--client", order = 1, description = "Show only the client version; do not contact the cluster.")
     boolean clientOnly;
 
     VersionCommand(Context context) {
@@ -69,7 +71,7 @@ final class VersionCommand extends CallCommand {
                     calls(List.of(endpoint), cluster.timeoutMillisOfEach(endpoints.size(), USUAL_MILLIS_OF_EACH))) {
                 versions.put(endpoint.toString(), each.unary(Methods.status(), StatusRequest.getDefaultInstance()));
             } catch (StoreException e) {
-                // This is about those that answer.
+                // Members that do not respond are omitted.
             }
         }
         return versions;
@@ -79,7 +81,7 @@ final class VersionCommand extends CallCommand {
         return BuildProperties.get(VersionCommand.class, "commit");
     }
 
-    /** The version in the manifest of the jar. */
+    /** Returns the version from the jar's manifest. */
     static String client() {
         String version = VersionCommand.class.getPackage().getImplementationVersion();
         return version == null ? "unpackaged" : version;

@@ -1,4 +1,4 @@
-/** The command {@code store}. */
+/** The entry point, command tree and argument parsing of the {@code store} command-line client. */
 @NullMarked
 package dev.store.cli;
 

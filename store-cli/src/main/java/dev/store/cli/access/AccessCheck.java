@@ -17,10 +17,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
+/**
+ * The {@code store access check} command: check whether a user or token has a permission, and show the grant that
+ * allows it.
+ */
 @Command(
         name = "check",
-        header = "Say whether somebody may do something, and which grant decides.",
-        description = "Exit code 1 if not.",
+        header = "Check whether a user or token has a permission, and show the grant that allows it.",
+        description = "The exit code is 1 if the permission is denied.",
         footer = {
             "",
             "Examples:",
@@ -29,13 +33,13 @@ import picocli.CommandLine.Parameters;
             "  store access check alice manage --kind cluster"
         })
 final class AccessCheck extends CallCommand {
-    @Parameters(index = "0", paramLabel = "PRINCIPAL", description = "Name of a user, or token:NAME.")
+    @Parameters(index = "0", paramLabel = "PRINCIPAL", description = "A user name, or token:NAME.")
     String principal = "";
 
     @Parameters(index = "1", paramLabel = "ACTION", description = "One of ${COMPLETION-CANDIDATES}.")
     ActionName action = ActionName.read;
 
-    @Parameters(index = "2", arity = "0..1", paramLabel = "WHAT", description = "A name. Default: all names.")
+    @Parameters(index = "2", arity = "0..1", paramLabel = "RESOURCE", description = "The key, service, entry or lock. Default: all names.")
     @Nullable
     String name;
 

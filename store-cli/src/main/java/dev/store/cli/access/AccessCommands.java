@@ -5,7 +5,7 @@ import dev.store.cli.command.GroupCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code store access …}. */
+/** The {@code store access} command group: set the access-control mode, check permissions, or recover access. */
 @Command(
         name = "access",
         header = "Set the access-control mode, check permissions, or recover access.",
@@ -24,7 +24,7 @@ public final class AccessCommands extends GroupCommand {
         super(context);
     }
 
-    /** All of {@code store access}. */
+    /** Builds {@code store access} with its subcommands. */
     public static CommandLine tree(Context context) {
         return new CommandLine(new AccessCommands(context))
                 .addSubcommand(new AccessCheck(context))

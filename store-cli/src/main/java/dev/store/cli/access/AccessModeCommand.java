@@ -15,16 +15,18 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store access mode} command: show or set the access-control mode. */
 @Command(
         name = "mode",
-        header = "Show whether rights hold, or change it.",
+        header = "Show or set the access-control mode.",
         description = {
-            "off: everybody may do everything. observe: the same, but what would be refused is logged and",
-            "counted. enforce: rights hold."
+            "off: all requests are allowed. observe: all requests are allowed, but those that would be"
+                    + " denied are logged and counted. enforce: requests without permission are denied.",
+            "In the output, `rights` is the current mode."
         },
         footer = {"", "Examples:", "  store access mode", "  store access mode observe"})
 final class AccessModeCommand extends CallCommand {
-    /** As users type it. */
+    /** The access-control modes. The constant names are the command-line values. */
     enum ModeName {
         off(AccessMode.ACCESS_MODE_OFF),
         observe(AccessMode.ACCESS_MODE_OBSERVE),

@@ -17,6 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store access recover} command: get an administrator token when every administrator is locked out. */
 @Command(
         name = "recover",
         header = "Get an administrator token when every administrator is locked out.",
@@ -68,7 +69,7 @@ final class AccessRecover extends OfflineCommand {
         try {
             Files.createFile(request);
         } catch (FileAlreadyExistsException e) {
-            // An earlier request is still waiting, and its answer serves as well.
+            // An earlier request is still pending, and its token can be used too.
         }
         long start = System.nanoTime();
         while (!Files.exists(answer)) {

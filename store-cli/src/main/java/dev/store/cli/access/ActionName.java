@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** What a right allows, as users type it. */
+/** The actions that a permission can allow. The constant names are the command-line values. */
 enum ActionName {
     read(AccessAction.ACCESS_ACTION_READ),
     write(AccessAction.ACCESS_ACTION_WRITE),
@@ -19,7 +19,7 @@ enum ActionName {
         this.action = action;
     }
 
-    /** Reads names with commas between. */
+    /** Parses a comma-separated list of actions. */
     static Set<ActionName> parse(String text) {
         Set<ActionName> actions = EnumSet.noneOf(ActionName.class);
         for (String word : text.split(",", -1)) {
@@ -27,7 +27,7 @@ enum ActionName {
                 actions.add(valueOf(word.strip().toLowerCase(Locale.ROOT)));
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(
-                        "ACTION: \"" + word + "\" (expected: read, write or manage, with commas between)", e);
+                        "ACTION: \"" + word + "\" (expected: a comma-separated list of read, write or manage)", e);
             }
         }
         return actions;

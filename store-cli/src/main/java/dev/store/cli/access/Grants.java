@@ -6,11 +6,11 @@ import dev.store.cli.print.Json;
 import dev.store.cli.print.Text;
 import java.util.List;
 
-/** Grants in words, and in JSON. */
+/** Formats permission grants as text and as JSON. */
 final class Grants {
     private Grants() {}
 
-    /** As in {@code read, write keys shop/* in eu-*}. */
+    /** Formats a grant, for example as {@code read, write keys shop/* in eu-*}. */
     static String text(Grant grant) {
         String what = String.join(", ", ActionName.of(grant.getActionsList())) + " " + KindName.of(grant.getKind());
         if (grant.hasNames()) {
@@ -38,7 +38,7 @@ final class Grants {
         };
     }
 
-    /** Writes them into an array that begins here. */
+    /** Writes the grants as an array field. */
     static void write(Json json, String field, List<Grant> grants) {
         json.array(field);
         for (Grant grant : grants) {
@@ -66,7 +66,7 @@ final class Grants {
                 json.bytes("from", names.getSpan().getStart())
                         .bytes("to", names.getSpan().getEnd());
             case KIND_NOT_SET -> {
-                // A grant of no names at all.
+                // The grant covers no names.
             }
         }
     }

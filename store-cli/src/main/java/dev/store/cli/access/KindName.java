@@ -2,7 +2,7 @@ package dev.store.cli.access;
 
 import dev.store.api.v1.AccessKind;
 
-/** What a right is about, as users type it. */
+/** The resource types that a permission can apply to. The constant names are the command-line values. */
 enum KindName {
     keys(AccessKind.ACCESS_KIND_KEYS),
     services(AccessKind.ACCESS_KIND_SERVICES),
@@ -17,7 +17,7 @@ enum KindName {
         this.kind = kind;
     }
 
-    /** Whether it is the same for all namespaces, and has no names. */
+    /** Returns whether this type is cluster-wide, and so has neither a namespace nor resource names. */
     boolean ofCluster() {
         return this == cluster || this == access;
     }

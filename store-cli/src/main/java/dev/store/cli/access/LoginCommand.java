@@ -21,11 +21,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code store login}. */
+/** The {@code store login} command: log in with a password, and save the token in the context. */
 @Command(
         name = "login",
-        header = "Exchange your password for a token, which the context keeps.",
-        description = "Where no context is in use, one is made of what the command line and variables say.",
+        header = "Log in with a password, and save the token in the context.",
+        description = "If no context is in use, a new one is created from the connection options and environment variables.",
         footer = {
             "",
             "Examples:",
@@ -34,14 +34,14 @@ import picocli.CommandLine.Parameters;
             "  store login alice --password-stdin < password.txt"
         })
 public final class LoginCommand extends CallCommand {
-    /** Passwords are made to take time, on a busy member seconds. */
+    /** Password hashing is slow by design, and can take seconds on a busy member. */
     private static final long USUAL_TIMEOUT_MILLIS = 30_000;
 
     @Parameters(
             index = "0",
             arity = "0..1",
             paramLabel = "USER",
-            description = "Default: who logged in last, else $$USER.")
+            description = "User name. Default: the user who last logged in, else $$USER.")
     String user = "";
 
     @Mixin
@@ -52,7 +52,7 @@ public final class LoginCommand extends CallCommand {
             paramLabel = "TIME",
             defaultValue = "12h",
             order = 2,
-            description = "How long the token lives, 1m to 30d. Default: ${DEFAULT-VALUE}.")
+            description = "Lifetime of the token, 1m to 30d. Default: ${DEFAULT-VALUE}.")
     String ttl = "12h";
 
     public LoginCommand(Context context) {
@@ -93,7 +93,7 @@ public final class LoginCommand extends CallCommand {
                 ? user
                 : !last.isEmpty() ? last : context.environment().getOrDefault("USER", "");
         if (who.isEmpty()) {
-            throw new IllegalArgumentException("USER: none (expected: your name in the cluster)");
+            throw new IllegalArgumentException("USER: missing (expected: your user name)");
         }
         return who;
     }
@@ -129,7 +129,7 @@ public final class LoginCommand extends CallCommand {
         context.println("logged in as " + who + " until " + Text.time(response.getExpiresAtMs()) + ", context " + name);
         if (!current) {
             context.err()
-                    .println("store: another context is current; use this one with --context " + name
+                    .println("store: this is not the current context; select it with --context " + name
                             + " or `store context use " + name + "`");
         }
         return ExitCode.OK;

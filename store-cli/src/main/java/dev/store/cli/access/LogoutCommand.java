@@ -15,8 +15,8 @@ import dev.store.cli.print.Json;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 
-/** {@code store logout}. */
-@Command(name = "logout", header = "End your token, and forget it.")
+/** The {@code store logout} command: revoke your login token and delete it from the context. */
+@Command(name = "logout", header = "Revoke your login token and delete it from the context.")
 public final class LogoutCommand extends CallCommand {
     public LogoutCommand(Context context) {
         super(context);
@@ -35,9 +35,9 @@ public final class LogoutCommand extends CallCommand {
         try {
             var unused = calls.unary(AccessMethods.logout(), LogoutRequest.getDefaultInstance());
         } catch (StoreException e) {
-            // Forgotten in any case; one that has ended already is what was wanted.
+            // The local copy is deleted in any case. A token that is already invalid needs no warning.
             if (e.code() != ErrorCode.UNAUTHENTICATED) {
-                context.err().println("store: the token is forgotten here, but may go on to count: " + e.getMessage());
+                context.err().println("store: the token was deleted locally, but may still be valid: " + e.getMessage());
             }
         }
         file.write(known.with(name, kept.with(KnownCluster.TOKEN, "")));

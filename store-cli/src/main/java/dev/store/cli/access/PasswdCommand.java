@@ -10,11 +10,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code store passwd}. */
+/** The {@code store passwd} command: change your own password. */
 @Command(
         name = "passwd",
-        header = "Change your own password, which ends your logins.",
-        description = "An administrator gives others a new one by `store user passwd`.",
+        header = "Change your own password. This revokes your login tokens.",
+        description = "Administrators reset the passwords of other users with `store user passwd`.",
         footer = {
             "",
             "Examples:",
@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
             "  printf 'old\\nnew\\n' | store passwd alice --password-stdin"
         })
 public final class PasswdCommand extends CallCommand {
-    @Parameters(index = "0", paramLabel = "USER", description = "Your name in the cluster.")
+    @Parameters(index = "0", paramLabel = "USER", description = "Your user name.")
     String user = "";
 
     @Mixin

@@ -8,48 +8,51 @@ import java.io.Console;
 import java.io.IOException;
 import picocli.CommandLine.Option;
 
-/** Where a password comes from: never from the command line, which others on the machine see. */
+/**
+ * Reads a password from the terminal or from standard input. A password is never an argument, because other users of
+ * the machine can see the command line.
+ */
 final class Password {
     private static final int MOST_BYTES = 4096;
 
     @Option(
             names = "--password-stdin",
             order = 1,
-            description = "Read the password from standard input, rather than asking for it.")
+            description = "Read the password from standard input instead of prompting for it.")
     boolean fromInput;
 
-    /** The password that a user has. */
+    /** Reads the user's current password. */
     String known(Context context, String user) throws IOException {
-        return fromInput ? piped(context) : typed("Password of " + user + ": ");
+        return fromInput ? piped(context) : typed("Password for " + user + ": ");
     }
 
-    /** A password that a user is to get, typed twice. */
+    /** Reads a new password. On a terminal it must be typed twice. */
     String fresh(Context context, String user) throws IOException {
         if (fromInput) {
             return piped(context);
         }
-        String first = typed("New password of " + user + ": ");
-        if (!first.equals(typed("Again: "))) {
-            throw new IllegalArgumentException("password: not typed twice alike");
+        String first = typed("New password for " + user + ": ");
+        if (!first.equals(typed("Repeat the password: "))) {
+            throw new IllegalArgumentException("password: the two entries do not match");
         }
         return first;
     }
 
     /**
-     * A user's way from one password to another.
+     * The two passwords of a password change.
      *
-     * @param present that it has
-     * @param next that it is to get
+     * @param present the current password
+     * @param next the new password
      */
     record Change(String present, String next) {
-        /** The passwords are not shown to who prints this. */
+        /** Omits the passwords. */
         @Override
         public String toString() {
             return "Change";
         }
     }
 
-    /** Both passwords of a user; from standard input, one line each. */
+    /** Reads the current and the new password. On standard input, each is one line. */
     Change change(Context context, String user) throws IOException {
         if (!fromInput) {
             return new Change(known(context, user), fresh(context, user));
@@ -58,14 +61,14 @@ final class Password {
         if (lines.length != 2 || lines[0].isEmpty() || lines[1].isEmpty()) {
             throw new IllegalArgumentException(
                     "passwords: " + (lines.length == 1 ? "one line" : lines.length + " lines")
-                            + " on standard input (expected: two, the present one and the new one)");
+                            + " on standard input (expected: two lines, the current password and the new one)");
         }
         return new Change(lines[0], lines[1]);
     }
 
     private static String piped(Context context) throws IOException {
         String text = Input.standardInput(context, MOST_BYTES).toStringUtf8();
-        // A line, as echo writes it; blanks may belong to the password.
+        // Remove only the trailing newline that echo adds. Spaces may be part of the password.
         String password = text.endsWith("\r\n")
                 ? text.substring(0, text.length() - 2)
                 : text.endsWith("\n") ? text.substring(0, text.length() - 1) : text;
@@ -75,7 +78,7 @@ final class Password {
         return password;
     }
 
-    // bin/store has newer JDKs behave as older ones do: without a terminal there is no console.
+    // bin/store makes newer JDKs behave like older ones: System.console() is null without a terminal.
     @SuppressWarnings("SystemConsoleNull")
     private static String typed(String prompt) {
         Console console = System.console();
@@ -83,8 +86,8 @@ final class Password {
         if (typed == null) {
             throw new LocalFailure(
                     "LOCAL_FAILURE",
-                    "there is no terminal to ask for the password",
-                    "Give it with --password-stdin.",
+                    "cannot prompt for the password: there is no terminal",
+                    "Pass the password with --password-stdin.",
                     ExitCode.USAGE);
         }
         return new String(typed);

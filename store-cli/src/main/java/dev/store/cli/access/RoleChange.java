@@ -13,16 +13,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** A grant that is given to a role or taken from it. */
+/** Base class of the commands that grant a permission to a role or revoke it. */
 @Command
 abstract class RoleChange extends CallCommand {
-    @Parameters(index = "0", paramLabel = "ROLE", description = "The role.")
+    @Parameters(index = "0", paramLabel = "ROLE", description = "Role name.")
     String role = "";
 
     @Parameters(index = "1", paramLabel = "ACTION,...", description = "One or more of read, write and manage.")
     String actions = "";
 
-    @Parameters(index = "2", arity = "0..1", paramLabel = "WHAT", description = "A name. Default: all names.")
+    @Parameters(index = "2", arity = "0..1", paramLabel = "RESOURCE", description = "The key, service, entry or lock. Default: all names.")
     @Nullable
     String name;
 
@@ -49,9 +49,9 @@ abstract class RoleChange extends CallCommand {
                 calls.unary(AccessMethods.changeRole(), request).getHeader());
     }
 
-    /** The change that the command makes with the grant. */
+    /** Completes the request that adds or removes the grant. */
     abstract ChangeRoleRequest change(ChangeRoleRequest.Builder request, Grant grant);
 
-    /** What became of the grant, in a word. */
+    /** Returns the verb for the confirmation message. */
     abstract String done();
 }

@@ -5,10 +5,10 @@ import dev.store.cli.command.GroupCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code store role …}. */
+/** The {@code store role} command group: manage roles and their permissions (RBAC). */
 @Command(
         name = "role",
-        header = "List, add and remove roles, and say what each may do.",
+        header = "Manage roles and their permissions (RBAC).",
         description = {"The roles reader, writer, operator and administrator are built in."},
         synopsisSubcommandLabel = "COMMAND",
         footer = {
@@ -24,7 +24,7 @@ public final class RoleCommands extends GroupCommand {
         super(context);
     }
 
-    /** All of {@code store role}. */
+    /** Builds {@code store role} with its subcommands. */
     public static CommandLine tree(Context context) {
         return new CommandLine(new RoleCommands(context))
                 .addSubcommand(new RoleList(context))

@@ -5,10 +5,12 @@ import dev.store.api.v1.Grant;
 import dev.store.cli.command.Context;
 import picocli.CommandLine.Command;
 
+/** The {@code store role grant} command: grant a permission to a role. */
 @Command(
         name = "grant",
-        header = "Let a role do something.",
-        description = "It holds in the namespace of -n; `-n 'eu-*'` means all that begin so, `-n '*'` all of them.",
+        header = "Grant a permission to a role.",
+        description = "The permission applies to the namespace given by -n. `-n 'eu-*'` selects all namespaces with"
+                + " that prefix, and `-n '*'` all namespaces.",
         footer = {
             "",
             "Examples:",

@@ -12,7 +12,8 @@ import java.io.IOException;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
-@Command(name = "list", header = "List the roles with their grants.")
+/** The {@code store role list} command: list the roles. */
+@Command(name = "list", header = "List the roles. The MAY column shows their permissions.")
 final class RoleList extends CallCommand {
     private static final Columns<AccessRole> COLUMNS = new Columns<AccessRole>()
             .text("ROLE", "name", AccessRole::getName)

@@ -9,9 +9,10 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "remove", header = "Remove a role, also from all who have it.")
+/** The {@code store role remove} command: delete a role, and remove it from all its holders. */
+@Command(name = "remove", header = "Delete a role, and remove it from all its holders.")
 final class RoleRemove extends CallCommand {
-    @Parameters(index = "0", paramLabel = "ROLE", description = "The role.")
+    @Parameters(index = "0", paramLabel = "ROLE", description = "Role name.")
     String name = "";
 
     RoleRemove(Context context) {

@@ -5,10 +5,12 @@ import dev.store.api.v1.Grant;
 import dev.store.cli.command.Context;
 import picocli.CommandLine.Command;
 
+/** The {@code store role revoke} command: revoke a permission from a role. */
 @Command(
         name = "revoke",
-        header = "Take a grant from a role, typed as it was given.",
-        description = "It holds in the namespace of -n; `-n 'eu-*'` means all that begin so, `-n '*'` all of them.",
+        header = "Revoke a permission from a role.",
+        description = "Use the same arguments as when you granted it, including the namespace. `-n 'eu-*'` is the"
+                + " grant for all namespaces with that prefix, and `-n '*'` the one for all namespaces.",
         footer = {
             "",
             "Examples:",

@@ -15,9 +15,10 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "show", header = "Show what a role may do, one grant on each line.")
+/** The {@code store role show} command: show the permissions of a role, one grant per line. */
+@Command(name = "show", header = "Show the permissions of a role, one grant per line.")
 final class RoleShow extends CallCommand {
-    @Parameters(index = "0", paramLabel = "ROLE", description = "The role.")
+    @Parameters(index = "0", paramLabel = "ROLE", description = "Role name.")
     String name = "";
 
     RoleShow(Context context) {
@@ -33,7 +34,7 @@ final class RoleShow extends CallCommand {
             }
         }
         throw new StoreException(
-                ErrorCode.ROLE_NOT_FOUND, "role: \"" + name + "\" (expected: one of `store role list`)");
+                ErrorCode.ROLE_NOT_FOUND, "role: \"" + name + "\" (expected: a role that `store role list` shows)");
     }
 
     private int print(AccessRole role) throws IOException {

@@ -5,11 +5,11 @@ import dev.store.cli.command.GroupCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code store token …}. */
+/** The {@code store token} command group: list, create and revoke service tokens. */
 @Command(
         name = "token",
-        header = "List, create and revoke the tokens of services.",
-        description = {"Who logs in gets a token by `store login`."},
+        header = "List, create and revoke service tokens.",
+        description = {"Users get their tokens from `store login`."},
         synopsisSubcommandLabel = "COMMAND",
         footer = {"", "Examples:", "  store token create ci --role writer --ttl 90d", "  store token revoke ci"})
 public final class TokenCommands extends GroupCommand {
@@ -17,7 +17,7 @@ public final class TokenCommands extends GroupCommand {
         super(context);
     }
 
-    /** All of {@code store token}. */
+    /** Builds {@code store token} with its subcommands. */
     public static CommandLine tree(Context context) {
         return new CommandLine(new TokenCommands(context))
                 .addSubcommand(new TokenList(context))

@@ -16,10 +16,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store token create} command: create a service token and print it. */
 @Command(
         name = "create",
-        header = "Make a token for a service, and print it.",
-        description = "It is shown nowhere again. The service is known as token:NAME.",
+        header = "Create a service token and print it.",
+        description = "The token is shown only once. A client that uses it is authenticated as token:NAME.",
         footer = {
             "",
             "Examples:",
@@ -30,17 +31,17 @@ final class TokenCreate extends CallCommand {
     @Parameters(
             index = "0",
             paramLabel = "NAME",
-            description = "What it is for: 1 to 64 of a-z, A-Z, 0-9 and . _ - @ +")
+            description = "Token name: 1 to 64 characters from a-z, A-Z, 0-9 and . _ - @ +")
     String name = "";
 
     @Option(
             names = "--role",
             paramLabel = "ROLE",
             order = 1,
-            description = "A role to have; may be given several times.")
+            description = "Role to assign; may be repeated.")
     List<String> roles = List.of();
 
-    @Option(names = "--ttl", paramLabel = "TIME", order = 2, description = "How long it lives. Default: for ever.")
+    @Option(names = "--ttl", paramLabel = "TIME", order = 2, description = "Lifetime of the token. Default: it never expires.")
     @Nullable
     String ttl;
 

@@ -11,7 +11,8 @@ import dev.store.cli.print.Columns;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 
-@Command(name = "list", header = "List the tokens of services, without their secrets.")
+/** The {@code store token list} command: list the service tokens, without their secrets. */
+@Command(name = "list", header = "List the service tokens, without their secrets.")
 final class TokenList extends CallCommand {
     private static final Columns<AccessToken> COLUMNS = new Columns<AccessToken>()
             .text("TOKEN", "name", AccessToken::getName)

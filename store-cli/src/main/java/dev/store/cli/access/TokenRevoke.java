@@ -9,9 +9,10 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store token revoke} command: revoke a token. */
 @Command(name = "revoke", header = "Revoke a token.")
 final class TokenRevoke extends CallCommand {
-    @Parameters(index = "0", paramLabel = "NAME", description = "The token.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Token name.")
     String name = "";
 
     TokenRevoke(Context context) {

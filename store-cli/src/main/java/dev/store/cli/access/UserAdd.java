@@ -12,18 +12,19 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store user add} command: add a user. */
 @Command(
         name = "add",
         header = "Add a user.",
-        description = "Asks for the password, which has at least 8 characters.",
+        description = "Prompts for the password, which must have at least 8 characters.",
         footer = {
             "",
             "Examples:",
             "  store user add alice --role reader --role shop",
-            "  store user add payments --no-password       comes with a certificate"
+            "  store user add payments --no-password       authenticates with a certificate"
         })
 final class UserAdd extends CallCommand {
-    @Parameters(index = "0", paramLabel = "USER", description = "1 to 255 of a-z, A-Z, 0-9 and . _ - @ + : | / =")
+    @Parameters(index = "0", paramLabel = "USER", description = "User name: 1 to 255 characters from a-z, A-Z, 0-9 and . _ - @ + : | / =")
     String user = "";
 
     @Mixin
@@ -32,14 +33,14 @@ final class UserAdd extends CallCommand {
     @Option(
             names = "--no-password",
             order = 2,
-            description = "The user comes by certificate, or by the token of an issuer.")
+            description = "Set no password. The user authenticates with a client certificate or a JWT.")
     boolean noPassword;
 
     @Option(
             names = "--role",
             paramLabel = "ROLE",
             order = 3,
-            description = "A role to have; may be given several times.")
+            description = "Role to assign; may be repeated.")
     List<String> roles = List.of();
 
     UserAdd(Context context) {

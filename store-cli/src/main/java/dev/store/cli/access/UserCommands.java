@@ -5,10 +5,10 @@ import dev.store.cli.command.GroupCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code store user …}. */
+/** The {@code store user} command group: manage users and their roles. */
 @Command(
         name = "user",
-        header = "List, add and remove users, and give them roles.",
+        header = "Manage users and their roles.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
@@ -23,7 +23,7 @@ public final class UserCommands extends GroupCommand {
         super(context);
     }
 
-    /** All of {@code store user}. */
+    /** Builds {@code store user} with its subcommands. */
     public static CommandLine tree(Context context) {
         return new CommandLine(new UserCommands(context))
                 .addSubcommand(new UserList(context))

@@ -4,7 +4,8 @@ import dev.store.api.v1.ChangeUserRequest;
 import dev.store.cli.command.Context;
 import picocli.CommandLine.Command;
 
-@Command(name = "grant", header = "Give roles to a user.")
+/** The {@code store user grant} command: assign roles to a user. */
+@Command(name = "grant", header = "Assign roles to a user.")
 final class UserGrant extends UserRoles {
     UserGrant(Context context) {
         super(context);

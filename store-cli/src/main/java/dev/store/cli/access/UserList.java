@@ -11,6 +11,7 @@ import dev.store.cli.print.Columns;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 
+/** The {@code store user list} command: list the users with their roles. */
 @Command(name = "list", header = "List the users with their roles.")
 final class UserList extends CallCommand {
     private static final Columns<AccessUser> COLUMNS = new Columns<AccessUser>()

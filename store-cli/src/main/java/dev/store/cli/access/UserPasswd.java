@@ -10,9 +10,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "passwd", header = "Give a user another password, which ends its logins.")
+/** The {@code store user passwd} command: set a user's password. */
+@Command(name = "passwd", header = "Set a user's password. This revokes the user's login tokens.")
 final class UserPasswd extends CallCommand {
-    @Parameters(index = "0", paramLabel = "USER", description = "The user.")
+    @Parameters(index = "0", paramLabel = "USER", description = "User name.")
     String user = "";
 
     @Mixin

@@ -9,9 +9,10 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "remove", header = "Remove a user, whose logins end with it.")
+/** The {@code store user remove} command: delete a user and revoke the user's login tokens. */
+@Command(name = "remove", header = "Delete a user and revoke the user's login tokens.")
 final class UserRemove extends CallCommand {
-    @Parameters(index = "0", paramLabel = "USER", description = "The user.")
+    @Parameters(index = "0", paramLabel = "USER", description = "User name.")
     String name = "";
 
     UserRemove(Context context) {

@@ -4,7 +4,8 @@ import dev.store.api.v1.ChangeUserRequest;
 import dev.store.cli.command.Context;
 import picocli.CommandLine.Command;
 
-@Command(name = "revoke", header = "Take roles from a user.")
+/** The {@code store user revoke} command: remove roles from a user. */
+@Command(name = "revoke", header = "Remove roles from a user.")
 final class UserRevoke extends UserRoles {
     UserRevoke(Context context) {
         super(context);

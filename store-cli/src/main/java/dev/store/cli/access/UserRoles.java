@@ -10,13 +10,13 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Roles that a user is given, or that are taken away. */
+/** Base class of the commands that assign roles to a user or remove them. */
 @Command
 abstract class UserRoles extends CallCommand {
-    @Parameters(index = "0", paramLabel = "USER", description = "The user.")
+    @Parameters(index = "0", paramLabel = "USER", description = "User name.")
     String user = "";
 
-    @Parameters(index = "1..*", arity = "1..*", paramLabel = "ROLE", description = "One role or more.")
+    @Parameters(index = "1..*", arity = "1..*", paramLabel = "ROLE", description = "One or more roles.")
     List<String> roles = List.of();
 
     UserRoles(Context context) {
@@ -31,9 +31,9 @@ abstract class UserRoles extends CallCommand {
                 calls.unary(AccessMethods.changeUser(), request).getHeader());
     }
 
-    /** The change that the command makes of the roles. */
+    /** Completes the request that adds or removes the roles. */
     abstract ChangeUserRequest change(ChangeUserRequest.Builder request);
 
-    /** What became of the roles, in words. */
+    /** Returns the confirmation message. */
     abstract String done(String listed);
 }

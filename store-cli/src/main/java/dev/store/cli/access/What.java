@@ -6,44 +6,44 @@ import dev.store.api.v1.KeySpan;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Options that say what a right is about. */
+/** The options that select the resources of a permission. */
 final class What {
     @Option(
             names = "--kind",
             paramLabel = "KIND",
             defaultValue = "keys",
             order = 1,
-            description = "One of ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
+            description = "Resource type: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
     KindName kind = KindName.keys;
 
-    @Option(names = "--prefix", order = 2, description = "All names that start so, as with `*` at the end.")
+    @Option(names = "--prefix", order = 2, description = "Treat RESOURCE as a prefix. A trailing `*` has the same effect.")
     boolean prefix;
 
     @Option(
             names = "--to",
             paramLabel = "NAME",
             order = 3,
-            description = "All names from the one given up to this one.")
+            description = "Select all names from RESOURCE up to this name.")
     @Nullable
     String to;
 
-    /** The names meant by the one that was typed; null for all. */
+    /** Returns the selector for the given resource name, or null for all names. */
     @Nullable
     KeySelector names(@Nullable String name) {
         if (name == null) {
             if (prefix || to != null) {
-                throw new IllegalArgumentException("WHAT: none (expected: a name with --prefix and --to)");
+                throw new IllegalArgumentException("RESOURCE: missing (expected: a name, which --prefix and --to require)");
             }
             return null;
         }
         if (kind.ofCluster()) {
-            throw new IllegalArgumentException("WHAT: \"" + name + "\" (expected: nothing; " + kind + " has no names)");
+            throw new IllegalArgumentException("RESOURCE: \"" + name + "\" (expected: no name; the resource type " + kind + " has no names)");
         }
         if (prefix && to != null) {
             throw new IllegalArgumentException("--prefix and --to: both (expected: one of them)");
         }
         if (name.endsWith("*") && to == null) {
-            // As with namespaces; a right for one name that ends so would be a surprise.
+            // A trailing * is a wildcard, as in namespaces. A permission for that literal name would surprise users.
             ByteString start = ByteString.copyFromUtf8(name.substring(0, name.length() - 1));
             return start.isEmpty()
                     ? null

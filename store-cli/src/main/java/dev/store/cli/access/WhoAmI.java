@@ -13,8 +13,8 @@ import dev.store.cli.print.Text;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 
-/** {@code store whoami}. */
-@Command(name = "whoami", header = "Show who you are to the cluster, and what you may do.")
+/** The {@code store whoami} command: show your identity, roles and permissions. */
+@Command(name = "whoami", header = "Show your identity, roles and permissions.")
 public final class WhoAmI extends CallCommand {
     public WhoAmI(Context context) {
         super(context);
@@ -43,7 +43,7 @@ public final class WhoAmI extends CallCommand {
             context.println("until     " + Text.time(me.getExpiresAtMs()));
         }
         if (me.getMode() != dev.store.api.v1.AccessMode.ACCESS_MODE_ENFORCE) {
-            context.println("rights    " + mode + ": everybody may do everything");
+            context.println("rights    " + mode + ": access control is not enforced");
         }
         return ExitCode.OK;
     }

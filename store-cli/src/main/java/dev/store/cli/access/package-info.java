@@ -1,4 +1,4 @@
-/** The commands about users, roles, tokens and rights. */
+/** The commands for authentication and role-based access control (RBAC): users, roles, tokens and permissions. */
 @NullMarked
 package dev.store.cli.access;
 

@@ -35,9 +35,9 @@ import dev.store.api.v1.SetAccessModeResponse;
 import dev.store.api.v1.WhoAmIRequest;
 import dev.store.api.v1.WhoAmIResponse;
 
-/** The calls about users and rights; see {@link Methods}. */
+/** The gRPC method descriptors of the Access service. See {@link Methods}. */
 public final class AccessMethods {
-    /** Path of the only call that is made without a token: it is how one gets it. */
+    /** The path of the only call that is sent without a token, because it issues the token. */
     static final String LOGIN = "/store.v1.Access/Login";
 
     private AccessMethods() {}
@@ -110,7 +110,7 @@ public final class AccessMethods {
         return new Method<>("/store.v1.Access/" + name, answers, Method.Effect.READ);
     }
 
-    /** These changes carry no operation id. */
+    /** These writes carry no operation id, so they are not idempotent. */
     private static <Q extends MessageLite, R extends MessageLite> Method<Q, R> write(String name, Parser<R> answers) {
         return new Method<>("/store.v1.Access/" + name, answers, Method.Effect.WRITE);
     }

@@ -4,25 +4,25 @@ import dev.store.api.tls.TlsFiles;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How members are approached: over TLS or not, and by whom.
+ * The TLS settings and credentials with which the client connects to members.
  *
- * @param tls what to trust, and what to prove oneself with; null for plain text
- * @param serverName that the certificates of members must have; null for the host of the endpoint
- * @param token proves who asks; null for nobody
+ * @param tls the trusted CAs and the client certificate; null for plaintext
+ * @param serverName the name to expect in the members' certificates; null for the endpoint's host
+ * @param token the bearer token; null if there is none
  */
 public record Approach(
         @Nullable TlsFiles tls,
         @Nullable String serverName,
         @Nullable String token) {
-    /** In plain text, by nobody. */
+    /** Plaintext and anonymous. */
     public static final Approach PLAIN = new Approach(null, null, null);
 
-    /** The name that the certificate of a member must have. */
+    /** Returns the name to expect in this member's certificate. */
     String nameOf(Endpoint endpoint) {
         return serverName == null ? endpoint.host() : serverName;
     }
 
-    /** Without the token. */
+    /** Omits the token. */
     @Override
     public String toString() {
         return (tls == null ? "plain text" : "TLS") + (token == null ? "" : " with a token");

@@ -10,10 +10,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes calls to whichever of the given members answers.
+ * A minimal blocking gRPC client that fails over between members.
  *
- * <p>The members are tried in the order given. A member that cannot be reached, or says that it cannot serve now, is
- * passed over for the next; so is one that does not answer in its share of the time, if the call may be sent again.
+ * <p>The members are tried in the given order. The client skips a member that is unreachable or reports that it is
+ * unavailable. If the call is safe to retry, the client also skips a member that does not respond within its share of
+ * the timeout.
  */
 public final class Calls implements AutoCloseable {
     private static final long PAUSE_FIRST_MILLIS = 50;
@@ -27,8 +28,10 @@ public final class Calls implements AutoCloseable {
     private @Nullable Connection connection;
 
     /**
-     * @param endpoints at least one
-     * @param timeoutMillis for each call, over all members tried; greater than 0
+     * Creates a client. It connects on the first call.
+     *
+     * @param endpoints at least one member
+     * @param timeoutMillis the timeout of each call, over all members tried; greater than 0
      */
     public Calls(List<Endpoint> endpoints, Approach approach, long timeoutMillis) {
         this.endpoints = endpoints;
@@ -36,28 +39,28 @@ public final class Calls implements AutoCloseable {
         this.timeoutMillis = timeoutMillis;
     }
 
-    /** The member that answered last. */
+    /** Returns the member that responded last. */
     public Endpoint endpoint() {
         return endpoints.get(current);
     }
 
-    /** Makes a call with one answer. */
+    /** Makes a unary call. */
     public <Q extends MessageLite, R extends MessageLite> R unary(Method<Q, R> method, Q request) {
         return attempt(method, new Attempts<>(method, request));
     }
 
     /**
-     * Makes a call with many answers and gives each to the reader.
+     * Makes a server-streaming call and passes each response to the reader.
      *
-     * @param silenceMillis longest time between two answers
+     * @param silenceMillis the longest time to wait between two responses
      */
     public <Q extends MessageLite, R extends MessageLite> void stream(
             Method<Q, R> method, Q request, long silenceMillis, AnswerReader<R> reader) throws IOException {
-        // Only the first answer can come from the next member instead; after that the stream belongs to one.
+        // Failover is possible only until the first response. After that, the stream is bound to one member.
         R answer = attempt(method, new Attempts<>(method, request) {
             @Override
             void send(Connection to, long millis) {
-                // The time is that until the first answer, so the member must not be told to end the stream then.
+                // The timeout covers only the first response, so it must not be sent as the deadline of the stream.
                 to.send(method.path(), request, millis, false);
             }
 
@@ -73,17 +76,17 @@ public final class Calls implements AutoCloseable {
         }
     }
 
-    /** Takes the answers of a stream, one by one. */
+    /** Receives the responses of a stream in order. */
     public interface AnswerReader<R> {
-        /** Takes one answer. */
+        /** Handles one response. */
         void read(R answer) throws IOException;
     }
 
     private <Q extends MessageLite, R extends MessageLite> R attempt(Method<Q, R> method, Attempts<Q, R> attempts) {
         TlsFiles files = approach.tls();
         if (files != null && tls == null) {
-            // Before the time runs: on a busy machine a new JVM needs seconds for this, and no member is to blame for
-            // them.
+            // Initialize TLS before the deadline starts. On a busy machine this takes a new JVM seconds, which must not
+            // count as a member's timeout.
             tls = new TlsDial(files);
         }
         Deadline deadline = new Deadline(timeoutMillis);
@@ -98,8 +101,7 @@ public final class Calls implements AutoCloseable {
             }
             try {
                 long share = left / (endpoints.size() - inRound) + 1;
-                // What must not be sent again is not asked of another member either: nothing is gained by leaving this
-                // one.
+                // A non-idempotent write is never retried on another member, so it gets all the remaining time.
                 return attempts.once(share, method.effect() == Method.Effect.WRITE ? left : share);
             } catch (StoreException e) {
                 disconnect();
@@ -121,7 +123,7 @@ public final class Calls implements AutoCloseable {
         }
     }
 
-    /** One call, to be tried with one member after the other. */
+    /** One call, which can be attempted on one member after another. */
     private class Attempts<Q extends MessageLite, R extends MessageLite> {
         private final Method<Q, R> method;
         private final Q request;
@@ -137,7 +139,7 @@ public final class Calls implements AutoCloseable {
             send(to, Math.max(1, deadline.leftMillis()));
             R answer = to.next(method.answers(), Math.max(1, deadline.leftMillis()));
             if (answer == null) {
-                throw new StoreException(ErrorCode.INTERNAL, endpoint() + ": " + method.path() + " gave no answer");
+                throw new StoreException(ErrorCode.INTERNAL, endpoint() + ": " + method.path() + " returned no response");
             }
             return finish(to, answer, Math.max(1, deadline.leftMillis()));
         }
@@ -147,7 +149,7 @@ public final class Calls implements AutoCloseable {
         }
 
         R finish(Connection to, R answer, long millis) {
-            // The answer counts only with the status that follows it.
+            // The response is valid only if the status that follows it is OK.
             to.next(method.answers(), millis);
             return answer;
         }

@@ -33,7 +33,7 @@ import dev.store.api.v1.ConfigSetSchemaRequest;
 import dev.store.api.v1.ConfigSetSchemaResponse;
 import dev.store.api.v1.ConfigStartGrayRequest;
 
-/** The calls that {@code store config} makes; see {@link Methods} for why they are written down here. */
+/** The gRPC method descriptors of the Config service. {@link Methods} explains why they are not generated. */
 public final class ConfigMethods {
     private ConfigMethods() {}
 

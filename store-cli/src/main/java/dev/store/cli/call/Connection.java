@@ -23,19 +23,19 @@ import okio.Okio;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One HTTP/2 connection to one member, for one gRPC call at a time; used by one thread.
+ * An HTTP/2 connection to one member, which carries one gRPC call at a time. Not thread-safe.
  *
- * <p>Framing and header compression are those of grpc-java's OkHttp transport. What is left is the order of frames of
- * a call, as "gRPC over HTTP/2" gives it, and flow control.
+ * <p>Framing and header compression come from grpc-java's OkHttp transport. This class adds flow control, and the frame
+ * sequence of a call as specified in "gRPC over HTTP/2".
  */
 final class Connection implements Closeable {
-    /** Longest answer that is read, in bytes: the largest page (4 MiB) with room for what surrounds it. */
+    /** The largest response that is accepted, in bytes: the largest page (4 MiB), with room for its envelope. */
     private static final int ANSWER_BYTES_MAX = 16 * 1024 * 1024;
 
-    /** Largest frame that a peer takes without having said so. */
+    /** The default maximum frame size of HTTP/2, which every peer accepts. */
     private static final int FRAME_BYTES = 16 * 1024;
 
-    /** For TCP alone: a host that has answered is there, and has all its time for the handshake of TLS. */
+    /** Limits the TCP connect only. Once the host has accepted, the TLS handshake may use all the remaining time. */
     private static final long CONNECT_MILLIS_MAX = 2_000;
 
     private static final int GRPC_PREFIX_BYTES = 5;
@@ -50,7 +50,7 @@ final class Connection implements Closeable {
     private final FrameWriter writer;
     private final Exchange exchange;
     private int nextStream = 3;
-    /** Since when an answer is waited for; that to connect was slow is part of it. */
+    /** When the wait for the current response started. For the first call, this includes the time to connect. */
     private long waitsSinceNanos;
 
     private Connection(Endpoint endpoint, Approach approach, Socket socket, long begunNanos) throws IOException {
@@ -65,7 +65,7 @@ final class Connection implements Closeable {
         this.exchange = new Exchange(writer);
     }
 
-    /** Connects within the given time; {@link ErrorCode#UNREACHABLE} if that fails. */
+    /** Connects within the timeout, or fails with {@link ErrorCode#UNREACHABLE}. */
     static Connection open(Endpoint endpoint, Approach approach, @Nullable TlsDial tls, long timeoutMillis) {
         long begunNanos = System.nanoTime();
         Socket socket;
@@ -97,15 +97,16 @@ final class Connection implements Closeable {
         writer.windowUpdate(0, Exchange.WINDOW - HTTP2_DEFAULT_WINDOW);
     }
 
-    /** Whether another call may be made on it. */
+    /** Returns whether the connection can carry another call. */
     boolean reusable() {
         return exchange.ended() && exchange.reset() == null && !exchange.goingAway() && !socket.isClosed();
     }
 
     /**
-     * Sends a request. Its answers are then read one by one with {@link #next}.
+     * Sends a request. Read its responses with {@link #next}.
      *
-     * @param told whether the member is told the timeout, and ends the call by itself then
+     * @param told whether to send the timeout as the call's deadline, so that the member cancels the call when it
+     *     expires
      */
     void send(String path, MessageLite request, long timeoutMillis, boolean told) {
         int stream = nextStream;
@@ -140,7 +141,7 @@ final class Connection implements Closeable {
         }
     }
 
-    /** The next answer of the call; null after the last one. Throws what the call ended with, if not with OK. */
+    /** Returns the next response, or null after the last one. Throws if the call's status is not OK. */
     <R> @Nullable R next(Parser<R> parser, long timeoutMillis) {
         Deadline deadline = new Deadline(timeoutMillis);
         try {
@@ -152,7 +153,7 @@ final class Connection implements Closeable {
                             | (body.getByte(3) & 0xff) << 8
                             | (body.getByte(4) & 0xff);
                     if (body.getByte(0) != 0 || length < 0 || length > ANSWER_BYTES_MAX) {
-                        throw new IOException("an answer of " + length + " bytes, compression flag " + body.getByte(0)
+                        throw new IOException("a response of " + length + " bytes, compression flag " + body.getByte(0)
                                 + " (expected: at most " + ANSWER_BYTES_MAX + " bytes, not compressed)");
                     }
                     if (body.size() >= GRPC_PREFIX_BYTES + length) {
@@ -179,7 +180,7 @@ final class Connection implements Closeable {
         }
         socket.setSoTimeout(millis(left));
         if (!reader.nextFrame(exchange)) {
-            // The reader takes every failure to read a frame's head, also for lack of time, as the end.
+            // The frame reader reports any failure to read a frame header as end of stream, including a timeout.
             throw deadline.leftMillis() <= 0
                     ? new SocketTimeoutException()
                     : new EOFException("the connection was closed");
@@ -191,7 +192,7 @@ final class Connection implements Closeable {
         close();
         if (e instanceof SocketTimeoutException && exchange.settled()) {
             return new StoreException(
-                    ErrorCode.DEADLINE_EXCEEDED, endpoint + " did not answer within " + waitedMillis + " ms");
+                    ErrorCode.DEADLINE_EXCEEDED, endpoint + " did not respond within " + waitedMillis + " ms");
         }
         return Failures.broken(endpoint, e, exchange.settled(), approach.tls() != null);
     }
@@ -228,7 +229,7 @@ final class Connection implements Closeable {
         try {
             socket.close();
         } catch (IOException e) {
-            // Nothing is expected of it any more.
+            // The socket is no longer needed.
         }
     }
 }

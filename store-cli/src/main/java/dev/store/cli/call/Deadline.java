@@ -1,17 +1,17 @@
 package dev.store.cli.call;
 
-/** A moment by which something must be done. */
+/** A deadline on the monotonic clock. */
 final class Deadline {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final long endNanos;
 
-    /** So many milliseconds from now. */
+    /** Creates a deadline this many milliseconds from now. */
     Deadline(long millis) {
         endNanos = System.nanoTime() + millis * NANOS_PER_MILLI;
     }
 
-    /** Milliseconds left, rounded up; 0 or less once it has passed. */
+    /** Returns the remaining milliseconds, rounded up; 0 or less once the deadline has passed. */
     long leftMillis() {
         return (endNanos - System.nanoTime() + NANOS_PER_MILLI - 1) / NANOS_PER_MILLI;
     }

@@ -12,13 +12,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Connects to a host by any of its addresses. A name often has an IPv6 address that leads nowhere beside an IPv4 one that
- * works, or the other way round.
+ * Opens a TCP connection, trying each address of the host in turn. A name often has an unreachable IPv6 address and a
+ * working IPv4 address, or the reverse.
  */
 final class Dial {
     private final Lookup lookup;
 
-    /** Finds the addresses of a name; the system's own may take its time. */
+    /** Resolves a host name. The system resolver can block for a long time. */
     interface Lookup {
         InetAddress[] addresses(String host) throws IOException;
     }
@@ -27,17 +27,17 @@ final class Dial {
         this.lookup = lookup;
     }
 
-    /** Connects within the given time, and fails with what the last address said. */
+    /** Connects within the timeout, or throws the error of the last address tried. */
     Socket connect(Endpoint endpoint, long timeoutMillis) throws IOException {
         Deadline deadline = new Deadline(timeoutMillis);
         InetAddress[] addresses = lookUp(endpoint.host(), timeoutMillis);
         IOException last = new SocketTimeoutException();
         for (int i = 0; i < addresses.length && deadline.leftMillis() > 0; i++) {
-            // No proxy: what a command reaches must not depend on properties of the JVM.
+            // Bypass proxies, so that the JVM's system properties cannot change where a command connects.
             Socket socket = new Socket(Proxy.NO_PROXY);
             try {
                 socket.setTcpNoDelay(true);
-                // Each has its part of what is left, or the first that is silent would take all of it.
+                // Divide the remaining time, so that one unresponsive address cannot use all of it.
                 long share = Math.max(1, deadline.leftMillis() / (addresses.length - i));
                 socket.connect(new InetSocketAddress(addresses[i], endpoint.port()), (int) share);
                 return socket;
@@ -69,7 +69,7 @@ final class Dial {
         }
     }
 
-    /** Whether nothing has to be asked to know where it is. */
+    /** Returns whether the host is an IP literal, which needs no DNS lookup. */
     private static boolean isAddress(String host) {
         return host.indexOf(':') >= 0 || host.chars().allMatch(c -> c == '.' || (c >= '0' && c <= '9'));
     }

@@ -4,23 +4,23 @@ import dev.store.api.text.HostPorts;
 import java.util.List;
 
 /**
- * Where a member listens for clients.
+ * The client address of a member.
  *
  * @param host a name, an IPv4 address, or an IPv6 address without brackets
  * @param port 1 to 65535
  */
 public record Endpoint(String host, int port) {
-    /** Port of a member where an endpoint names none. */
+    /** The port of an endpoint that specifies none. */
     public static final int DEFAULT_PORT = 7400;
 
-    /** Reads {@code host:port,host:port,…}; a missing port is {@value #DEFAULT_PORT}. */
+    /** Parses {@code host:port,host:port,…}. The default port is {@value #DEFAULT_PORT}. */
     public static List<Endpoint> parseList(String text) {
         return HostPorts.parse(text, DEFAULT_PORT).stream()
                 .map(address -> new Endpoint(address.host(), address.port()))
                 .toList();
     }
 
-    /** Reads one {@code host}, {@code host:port} or {@code [IPv6]:port}. */
+    /** Parses one {@code host}, {@code host:port} or {@code [IPv6]:port}. */
     public static Endpoint parse(String text) {
         return parseList(text).get(0);
     }

@@ -13,9 +13,9 @@ import okio.BufferedSource;
 import okio.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** What the peer has said so far: about the connection as a whole, and about the one call under way. */
+/** Handles incoming HTTP/2 frames, and holds the state of the connection and of the call in flight. */
 final class Exchange implements FrameReader.Handler {
-    /** Bytes of an answer that may be under way, per call and per connection. */
+    /** The receive window in bytes, per stream and per connection. */
     static final int WINDOW = 4 * 1024 * 1024;
 
     private static final int HTTP2_DEFAULT_WINDOW = 65_535;
@@ -43,7 +43,7 @@ final class Exchange implements FrameReader.Handler {
         this.writer = writer;
     }
 
-    /** Forgets the call before, and waits for the frames of this one. */
+    /** Clears the state of the previous call, and accepts frames for the new stream. */
     void begin(int newStream) {
         stream = newStream;
         streamWindow = initialWindow;
@@ -56,22 +56,22 @@ final class Exchange implements FrameReader.Handler {
         grpcDetails = null;
     }
 
-    /** Whether the peer has proved to speak HTTP/2. */
+    /** Returns whether the peer has sent its SETTINGS frame, which shows that it speaks HTTP/2. */
     boolean settled() {
         return settled;
     }
 
-    /** Whether the peer takes no further call on this connection. */
+    /** Returns whether the peer accepts no more calls on this connection. */
     boolean goingAway() {
         return goingAway;
     }
 
-    /** Whether the peer takes no call at all without TLS. */
+    /** Returns whether the peer requires TLS. */
     boolean wantsTls() {
         return wantsTls;
     }
 
-    /** Whether nothing more of the call will come. */
+    /** Returns whether the current stream is closed. */
     boolean ended() {
         return ended;
     }
@@ -105,7 +105,7 @@ final class Exchange implements FrameReader.Handler {
         return grpcDetails;
     }
 
-    /** How many bytes of a request the peer takes now. */
+    /** Returns how many request bytes flow control allows now. */
     long sendWindow() {
         return Math.min(connectionWindow, streamWindow);
     }
@@ -172,7 +172,7 @@ final class Exchange implements FrameReader.Handler {
             writer.ackSettings(settings);
             writer.flush();
         } catch (IOException e) {
-            // The next read says what is wrong with the connection.
+            // The next read reports the connection error.
             goingAway = true;
         }
     }
@@ -198,7 +198,7 @@ final class Exchange implements FrameReader.Handler {
         goingAway = true;
         wantsTls |= error == ErrorCode.INADEQUATE_SECURITY;
         if ((wantsTls || stream > lastStream) && !ended) {
-            // The peer has not looked at this call and never will.
+            // The peer has not processed this call and never will.
             reset = ErrorCode.REFUSED_STREAM;
             ended = true;
         }
@@ -218,7 +218,7 @@ final class Exchange implements FrameReader.Handler {
 
     @Override
     public void pushPromise(int id, int promisedId, List<Header> headers) throws IOException {
-        throw new IOException("the peer pushes, although that was switched off");
+        throw new IOException("the peer sent PUSH_PROMISE, although server push is disabled");
     }
 
     @Override

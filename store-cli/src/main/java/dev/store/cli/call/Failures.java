@@ -16,20 +16,20 @@ import java.util.Base64;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Turns what can go wrong with a call into a {@link StoreException}. */
+/** Converts transport errors and gRPC statuses into {@link StoreException}s. */
 final class Failures {
     private static final Metadata.Key<byte[]> DETAILS =
             Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
     private Failures() {}
 
-    /** The connection could not be made; nothing was sent. */
+    /** Returns the error for a failed connection attempt. Nothing was sent. */
     static StoreException unreachable(Endpoint endpoint, IOException e) {
         String why;
         if (e instanceof UnknownHostException) {
-            why = "there is no host \"" + endpoint.host() + "\"";
+            why = "unknown host \"" + endpoint.host() + "\"";
         } else if (e instanceof SocketTimeoutException) {
-            why = "no answer";
+            why = "no response";
         } else {
             why = reason(e);
         }
@@ -43,36 +43,35 @@ final class Failures {
         return new StoreException(ErrorCode.UNREACHABLE, endpoint + ": " + why, Map.of(TlsTrouble.DETAIL, why), null);
     }
 
-    /** The connection broke, or the peer does not keep to the protocol. */
+    /** Returns the error for a broken connection or a protocol violation. */
     static StoreException broken(Endpoint endpoint, IOException e, boolean speaksHttp2, boolean overTls) {
         if (speaksHttp2) {
             return new StoreException(
                     ErrorCode.CONNECTION_LOST, endpoint + ": the connection was lost: " + reason(e), Map.of(), e);
         }
-        // Without the peer's settings not even the connection existed, so no call on it was looked at. A peer that
-        // says nothing at all is a different matter: it may be frozen with the request in its buffer.
+        // Without the peer's SETTINGS frame the connection was never established, so the peer processed no call. A
+        // timeout is different: the peer may be paused with the request in its buffer.
         if (e instanceof SocketTimeoutException) {
-            return new StoreException(ErrorCode.DEADLINE_EXCEEDED, endpoint + ": connected, but no answer");
+            return new StoreException(ErrorCode.DEADLINE_EXCEEDED, endpoint + ": connected, but no response");
         }
         String handshake = TlsTrouble.explain(e);
         if (handshake != null) {
             return handshake(endpoint, handshake);
         }
         if (overTls) {
-            // With TLS 1.3 the client's certificate is judged after the handshake, and the verdict often lost with the
-            // connection.
+            // In TLS 1.3 the server verifies the client certificate after the handshake, and its alert is often lost
+            // when the connection closes.
             return handshake(
                     endpoint,
-                    "ended the connection after the handshake (" + reason(e)
-                            + "); it wants a certificate of the client that it trusts, or is no member of Store");
+                    "closed the connection after the TLS handshake (" + reason(e)
+                            + "); it requires a trusted client certificate, or is not a Store member");
         }
         return new StoreException(
                 ErrorCode.CONNECTION_LOST,
-                endpoint + ": does not answer as a member of Store does; is it the port for clients? Does it want TLS?"
-                        + " (" + reason(e) + ")");
+                endpoint + ": does not respond like a Store member; is this the client port? Does it require TLS? (" + reason(e) + ")");
     }
 
-    /** Throws what a finished call ended with, if that is not OK. */
+    /** Throws the error of a finished call, unless its status is OK. */
     static void throwUnlessOk(Endpoint endpoint, Exchange exchange) {
         if (exchange.wantsTls()) {
             throw TlsTrouble.plainRefused(endpoint.toString());
@@ -80,9 +79,9 @@ final class Failures {
         io.grpc.okhttp.internal.framed.ErrorCode reset = exchange.reset();
         if (reset != null) {
             if (reset == io.grpc.okhttp.internal.framed.ErrorCode.REFUSED_STREAM) {
-                throw new StoreException(ErrorCode.NOT_READY, endpoint + ": takes no calls now");
+                throw new StoreException(ErrorCode.NOT_READY, endpoint + ": is not accepting requests");
             }
-            throw new StoreException(ErrorCode.CONNECTION_LOST, endpoint + ": the call was cut off: " + reset);
+            throw new StoreException(ErrorCode.CONNECTION_LOST, endpoint + ": the stream was reset: " + reset);
         }
         String status = exchange.grpcStatus();
         if ("0".equals(status)) {
@@ -91,7 +90,7 @@ final class Failures {
         if (status == null) {
             throw new StoreException(
                     ErrorCode.CONNECTION_LOST,
-                    endpoint + ": does not answer as a member of Store does; is it the port for clients? (HTTP status "
+                    endpoint + ": does not respond like a Store member; is this the client port? (HTTP status "
                             + exchange.httpStatus() + ", no gRPC status)");
         }
         throw fromStatus(endpoint, status, exchange.grpcMessage(), exchange.grpcDetails());
@@ -110,7 +109,7 @@ final class Failures {
             try {
                 trailers.put(DETAILS, Base64.getDecoder().decode(details));
             } catch (IllegalArgumentException e) {
-                // Details that cannot be read leave the status itself to go by.
+                // Ignore malformed details and use the status code alone.
             }
         }
         Status status = Status.fromCode(code).withDescription(message == null ? code.name() : percentDecoded(message));
@@ -118,7 +117,7 @@ final class Failures {
         if (error.code() == ErrorCode.UNIMPLEMENTED) {
             return new StoreException(
                     error.code(),
-                    endpoint + ": does not offer this call; is it the port for clients? (" + error.getMessage() + ")");
+                    endpoint + ": does not implement this method; is this the client port? (" + error.getMessage() + ")");
         }
         return error;
     }

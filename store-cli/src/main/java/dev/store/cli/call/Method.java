@@ -4,22 +4,22 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 
 /**
- * A call that the cluster offers.
+ * Describes a gRPC method of the cluster.
  *
- * @param path its HTTP/2 path, {@code /package.Service/Method}
- * @param answers reads its answers
- * @param effect what it does to the cluster
+ * @param path the HTTP/2 path, {@code /package.Service/Method}
+ * @param answers the parser of its responses
+ * @param effect whether the method writes, and whether it is idempotent
  */
-// The request's type appears only in the compiler's check that a call is given its own request.
+// The request type parameter exists only so that the compiler checks that each method gets the right request.
 @SuppressWarnings("UnusedTypeParameter")
 public record Method<Q extends MessageLite, R extends MessageLite>(String path, Parser<R> answers, Effect effect) {
-    /** What a call does to the cluster, and so whether it may be sent again without knowing what became of it. */
+    /** The effect of a call, which determines whether it may be retried after an unknown outcome. */
     public enum Effect {
-        /** It changes nothing. */
+        /** A read, which is always safe to retry. */
         READ,
-        /** It changes something, and carries an operation id: however often it is sent, it is applied once. */
+        /** An idempotent write. It carries an operation id, so it is applied once even if it is sent repeatedly. */
         WRITE_BY_ID,
-        /** It changes something, and would do so again. */
+        /** A non-idempotent write, which a retry would apply again. */
         WRITE
     }
 }

@@ -56,9 +56,11 @@ import dev.store.api.v1.UpdateInstanceRequest;
 import dev.store.api.v1.UpdateInstanceResponse;
 
 /**
- * The calls that commands make. Methods rather than constants: a command loads only the messages of its own call.
+ * The gRPC method descriptors that the commands use. They are methods instead of constants, so that a command loads
+ * only the message classes of its own call.
  *
- * <p>The generated descriptors say the same, but reading them costs a command more than its call; a test compares.
+ * <p>The generated descriptors hold the same information, but loading them takes longer than the call itself. A test
+ * checks that the two agree.
  */
 public final class Methods {
     private Methods() {}

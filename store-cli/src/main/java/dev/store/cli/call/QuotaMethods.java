@@ -5,7 +5,7 @@ import dev.store.api.v1.ListQuotasResponse;
 import dev.store.api.v1.SetQuotaRequest;
 import dev.store.api.v1.SetQuotaResponse;
 
-/** The calls that {@code store namespace} makes; see {@link Methods} for why they are written down here. */
+/** The gRPC method descriptors of the Quotas service. {@link Methods} explains why they are not generated. */
 public final class QuotaMethods {
     private QuotaMethods() {}
 

@@ -7,7 +7,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
-/** Puts TLS on a connection, for HTTP/2. Only commands that use it load it. */
+/** Performs the TLS handshake for HTTP/2 on a connected socket. Only commands that use TLS load this class. */
 final class TlsDial {
     private static final String HTTP2 = "h2";
 
@@ -17,7 +17,10 @@ final class TlsDial {
         sockets = files.context().getSocketFactory();
     }
 
-    /** The same connection encrypted, after the member has proved to be {@code name}; closes it if that fails. */
+    /**
+     * Returns the TLS socket after verifying that the certificate is valid for {@code name}. Closes the socket on
+     * failure.
+     */
     Socket secure(Socket plain, String name, long timeoutMillis) throws IOException {
         try {
             SSLSocket socket = (SSLSocket) sockets.createSocket(plain, name, plain.getPort(), true);

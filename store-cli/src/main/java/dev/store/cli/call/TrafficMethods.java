@@ -5,7 +5,7 @@ import dev.store.api.v1.TrafficExplainResponse;
 import dev.store.api.v1.TrafficGetRequest;
 import dev.store.api.v1.TrafficGetResponse;
 
-/** The calls that {@code store traffic} makes beside those of {@link ConfigMethods}. */
+/** The gRPC method descriptors of the Traffic service. {@code store traffic} also uses {@link ConfigMethods}. */
 public final class TrafficMethods {
     private TrafficMethods() {}
 

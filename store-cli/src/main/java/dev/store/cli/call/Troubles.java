@@ -6,7 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The failed attempts of one call: whether to make another, and what to report in the end. */
+/** Records the failed attempts of one call, and decides whether to retry and which error to report. */
 final class Troubles {
     private static final long RESERVE_MILLIS = 1_000;
 
@@ -19,7 +19,7 @@ final class Troubles {
     private int noted;
     private int unreachable;
     private @Nullable StoreException last;
-    /** The last one of a member that is there: what is wrong with it matters, not that others are down. */
+    /** The last error from a reachable member, which is more useful than the fact that other members are down. */
     private @Nullable StoreException telling;
 
     private @Nullable StoreException unknown;
@@ -30,7 +30,7 @@ final class Troubles {
         this.timeoutMillis = timeoutMillis;
     }
 
-    /** Notes a failure and says whether the call may be sent again. */
+    /** Records a failure, and returns whether the call may be retried. */
     boolean mayGoOn(StoreException e) {
         last = e;
         boolean leavesDoubt = effect != Method.Effect.READ && e.code().outcome() == ErrorCode.Outcome.UNKNOWN;
@@ -40,7 +40,7 @@ final class Troubles {
         if (e.code() == ErrorCode.UNREACHABLE) {
             unreachable++;
         } else if (telling == null || e.code() != ErrorCode.DEADLINE_EXCEEDED) {
-            // The last attempt may have only milliseconds left. Its timeout must not hide what a member has answered.
+            // The last attempt may have only milliseconds left. Its timeout must not hide an earlier error response.
             telling = e;
         }
         if (noted < members || (leavesDoubt && effect == Method.Effect.WRITE)) {
@@ -65,25 +65,25 @@ final class Troubles {
         return String.join("; ", reasons);
     }
 
-    /** Whether no member at all could be reached in the attempts made; waiting would not help. */
+    /** Returns whether all attempts found their member unreachable, in which case waiting would not help. */
     boolean nobodyThere(int attempts) {
         return unreachable == attempts;
     }
 
-    /** The failure to report where no further attempt is made. */
+    /** Returns the error to report for a failure that is not retried. */
     StoreException finalWord(StoreException e) {
-        // An answer about the operation itself, also one that an earlier attempt had earned, leaves no doubt.
+        // A response about the operation itself is definite, even if it is the stored result of an earlier attempt.
         return effect != Method.Effect.READ && e.code().outcome() == ErrorCode.Outcome.UNKNOWN ? doubt() : e;
     }
 
-    /** What to report after the last attempt. */
+    /** Returns the error to report after the last attempt. */
     StoreException summary() {
         if (unknown != null) {
             return doubt();
         }
         StoreException e = telling != null ? telling : last;
         if (e == null) {
-            return new StoreException(ErrorCode.DEADLINE_EXCEEDED, "no answer within " + timeoutMillis + " ms");
+            return new StoreException(ErrorCode.DEADLINE_EXCEEDED, "no response within " + timeoutMillis + " ms");
         }
         if (e.code() == ErrorCode.UNREACHABLE) {
             return new StoreException(ErrorCode.UNREACHABLE, "no member can be reached: " + words(), e.details(), null);

@@ -7,7 +7,7 @@ import dev.store.api.v1.XdsBootstrapResponse;
 import dev.store.api.v1.XdsDumpRequest;
 import dev.store.api.v1.XdsDumpResponse;
 
-/** The calls that {@code store xds} makes; see {@link Methods} for why they are written down here. */
+/** The gRPC method descriptors of the Xds service. {@link Methods} explains why they are not generated. */
 public final class XdsMethods {
     private XdsMethods() {}
 

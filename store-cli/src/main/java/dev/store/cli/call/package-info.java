@@ -1,7 +1,7 @@
 /**
- * The thin way from a command to the cluster: gRPC calls on one plain HTTP/2 connection, one at a time.
+ * A minimal gRPC client for short commands, which makes one call at a time on one HTTP/2 connection.
  *
- * <p>A gRPC channel costs a short-lived process several times what the call itself does; docs/adr tells the figures.
+ * <p>Starting a full gRPC channel takes several times as long as the call itself. ADR 0007 has the measurements.
  */
 @NullMarked
 package dev.store.cli.call;

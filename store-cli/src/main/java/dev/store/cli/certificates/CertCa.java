@@ -5,17 +5,19 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+/** The {@code store cert ca} command: create a certificate authority (CA): ca.pem and ca-key.pem. */
 @Command(
         name = "ca",
-        header = "Make an authority: ca.pem and ca-key.pem.",
-        description = "It lasts 10 years. Whoever has the key can make certificates: keep it off the nodes.")
+        header = "Create a certificate authority (CA): ca.pem and ca-key.pem.",
+        description = "The CA is valid for 10 years. Anyone who has its key can issue certificates, so keep the key"
+                + " off the nodes.")
 final class CertCa extends CertMaking {
     @Option(
             names = "--subject",
             paramLabel = "NAME",
             defaultValue = "Store CA",
             order = 1,
-            description = "Its name. Default: ${DEFAULT-VALUE}.")
+            description = "Common name of the CA. Default: ${DEFAULT-VALUE}.")
     String subject = "Store CA";
 
     CertCa(Context context) {

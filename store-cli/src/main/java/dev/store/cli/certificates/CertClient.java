@@ -6,14 +6,15 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store cert client} command: issue a client certificate for a user, valid for one year. */
 @Command(
         name = "client",
-        header = "Make the certificate of a user, for a year.",
-        description = "Who comes with it is the user of this name.")
+        header = "Issue a client certificate for a user, valid for one year.",
+        description = "A client that presents the certificate is authenticated as USER.")
 final class CertClient extends CertMaking {
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._@+-]{1,64}");
 
-    @Parameters(index = "0", paramLabel = "USER", description = "Name of the user.")
+    @Parameters(index = "0", paramLabel = "USER", description = "User name.")
     String user = "";
 
     CertClient(Context context) {

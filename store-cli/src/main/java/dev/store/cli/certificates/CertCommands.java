@@ -5,10 +5,10 @@ import dev.store.cli.command.GroupCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code store cert …}. */
+/** The {@code store cert} command group: issue, renew and show certificates with a small built-in CA. */
 @Command(
         name = "cert",
-        header = "Make, renew and show certificates, for those who have no authority.",
+        header = "Issue, renew and show certificates with a small built-in CA.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
@@ -25,7 +25,7 @@ public final class CertCommands extends GroupCommand {
         super(context);
     }
 
-    /** All of {@code store cert}. */
+    /** Builds {@code store cert} with its subcommands. */
     public static CommandLine tree(Context context) {
         return new CommandLine(new CertCommands(context))
                 .addSubcommand(new CertCa(context))

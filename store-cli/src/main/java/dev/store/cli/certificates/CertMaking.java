@@ -9,18 +9,18 @@ import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** A command that writes a new certificate and its key. */
+/** Base class of the commands that write a new certificate and its key. */
 @Command
 abstract class CertMaking extends OfflineCommand {
     @Option(
             names = "--dir",
-            paramLabel = "FOLDER",
+            paramLabel = "DIR",
             defaultValue = ".",
             order = 2,
-            description = "Folder with the authority, ca.pem and ca-key.pem, and for the new files. Default: this one.")
+            description = "Directory of ca.pem and ca-key.pem, and of the new files. Default: the current directory.")
     Path folder = Path.of(".");
 
-    @Option(names = "--force", order = 3, description = "Replace files that exist.")
+    @Option(names = "--force", order = 3, description = "Overwrite existing files.")
     boolean force;
 
     CertMaking(Context context) {
@@ -45,6 +45,6 @@ abstract class CertMaking extends OfflineCommand {
         return ExitCode.OK;
     }
 
-    /** Makes the files, and returns the name that they have. */
+    /** Writes the files and returns their base name. */
     abstract String make(CertificateFolder files) throws IOException;
 }

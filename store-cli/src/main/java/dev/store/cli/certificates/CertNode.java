@@ -8,17 +8,19 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store cert node} command: issue a certificate for a node, valid for one year. */
 @Command(
         name = "node",
-        header = "Make the certificate of a node, for a year.",
-        description = "It has the names NAME.member.store, by which members know each other, and localhost.",
+        header = "Issue a certificate for a node, valid for one year.",
+        description = "The certificate includes the names localhost and NAME.member.store, which identifies the node"
+                + " to other members.",
         footer = {"", "Examples:", "  store cert node n1 --address 10.0.0.1,store-1.example.com"})
 final class CertNode extends CertMaking {
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?");
     private static final Pattern HOST =
             Pattern.compile("[a-zA-Z0-9*]([a-zA-Z0-9.-]{0,251}[a-zA-Z0-9])?|[0-9a-fA-F:.]+");
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "The node's node.name.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Node name, as in the setting node.name.")
     String name = "";
 
     @Option(
@@ -26,7 +28,7 @@ final class CertNode extends CertMaking {
             paramLabel = "HOST",
             split = ",",
             order = 1,
-            description = "Name or address by which clients and members reach it; may be given several times.")
+            description = "Host name or IP address at which clients and members reach the node; may be repeated.")
     List<String> hosts = List.of();
 
     CertNode(Context context) {
@@ -37,7 +39,7 @@ final class CertNode extends CertMaking {
     String make(CertificateFolder files) throws IOException {
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(
-                    "NAME: \"" + name + "\" (expected: 1 to 63 letters, digits and '-', as a part of a DNS name)");
+                    "NAME: \"" + name + "\" (expected: a DNS label of 1 to 63 letters, digits and '-')");
         }
         checkHosts(hosts);
         files.makeNode(name, hosts);

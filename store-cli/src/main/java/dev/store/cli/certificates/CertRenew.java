@@ -12,19 +12,20 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store cert renew} command: renew certificates for their original validity period. */
 @Command(
         name = "renew",
-        header = "Make certificates last as long again as they were made for.",
-        description = "Keys and names stay. Nodes and clients take the new file while they run.")
+        header = "Renew certificates for their original validity period.",
+        description = "Keys and names do not change. Running nodes and clients reload the file.")
 final class CertRenew extends OfflineCommand {
-    @Parameters(index = "0..*", arity = "1..*", paramLabel = "FILE", description = "Certificates.")
+    @Parameters(index = "0..*", arity = "1..*", paramLabel = "FILE", description = "Certificate files.")
     List<Path> files = List.of();
 
     @Option(
             names = "--dir",
-            paramLabel = "FOLDER",
+            paramLabel = "DIR",
             order = 1,
-            description = "Folder with the authority, ca.pem and ca-key.pem. Default: that of the certificate.")
+            description = "Directory of ca.pem and ca-key.pem. Default: the directory of the certificate.")
     @Nullable
     Path folder;
 

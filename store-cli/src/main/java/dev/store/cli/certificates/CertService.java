@@ -10,11 +10,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store cert service} command: issue a certificate for a service, valid for one year. */
 @Command(
         name = "service",
-        header = "Make the certificate of a service, for a year.",
+        header = "Issue a certificate for a service, valid for one year.",
         description = {
-            "Its instances show it to their callers, and to the services that they call. To Store they are the user of this name."
+            "The service's instances use it for mutual TLS, both as servers and as clients. Store"
+                    + " authenticates them as the user SERVICE."
         },
         footer = {"", "Examples:", "  store cert service payments --address payments.example.com"})
 final class CertService extends CertMaking {
@@ -22,7 +24,7 @@ final class CertService extends CertMaking {
 
     private static final String MEMBER = ".member.store";
 
-    @Parameters(index = "0", paramLabel = "SERVICE", description = "Name of the service.")
+    @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
     String service = "";
 
     @Option(
@@ -30,7 +32,7 @@ final class CertService extends CertMaking {
             paramLabel = "HOST",
             split = ",",
             order = 1,
-            description = "Name or address by which it is called without Store; may be given several times.")
+            description = "Additional host name or IP address, for callers that bypass Store; may be repeated.")
     List<String> hosts = List.of();
 
     CertService(Context context) {
@@ -47,7 +49,8 @@ final class CertService extends CertMaking {
         if (Stream.concat(Stream.of(service), hosts.stream())
                 .anyMatch(name -> name.toLowerCase(Locale.ROOT).endsWith(MEMBER))) {
             throw new IllegalArgumentException("a name that ends with " + MEMBER
-                    + " (expected: none, as it would make the service a member; `store cert node` does that)");
+                    + " (expected: another name; this suffix identifies cluster members, for which you use"
+                            + " `store cert node`)");
         }
         files.makeService(service, hosts);
         return service;

@@ -12,13 +12,14 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "show", header = "Show whose certificates these are, for which names, and how long they last.")
+/** The {@code store cert show} command: show the subject, names and remaining validity of certificates. */
+@Command(name = "show", header = "Show the subject, names and remaining validity of certificates.")
 final class CertShow extends OfflineCommand {
     @Parameters(
             index = "0..*",
             arity = "1..*",
             paramLabel = "FILE",
-            description = "PEM files; keys among them are passed over.")
+            description = "PEM files. Key files among them are skipped.")
     List<Path> files = List.of();
 
     CertShow(Context context) {
@@ -30,7 +31,7 @@ final class CertShow extends OfflineCommand {
         List<Shown> shown = new ArrayList<>();
         for (Path file : files) {
             if (files.size() > 1 && file.toString().endsWith("-key.pem")) {
-                continue; // As *.pem names them.
+                continue; // The glob *.pem also matches key files.
             }
             for (X509Certificate certificate : PemText.certificates(file)) {
                 shown.add(new Shown(file, certificate));

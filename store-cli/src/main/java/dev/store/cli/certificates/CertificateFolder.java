@@ -19,35 +19,39 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 
-/** A folder with an authority and the certificates that it signs: for each NAME.pem a NAME-key.pem. */
+/** A directory that holds a CA and the certificates that it has issued, each as NAME.pem and NAME-key.pem. */
 public final class CertificateFolder {
     private static final String CA = "ca";
 
     private final Path folder;
     private final boolean force;
 
-    /** @param force whether files may be replaced */
+    /**
+     * Opens a directory.
+     *
+     * @param force whether existing files may be overwritten
+     */
     public CertificateFolder(Path folder, boolean force) {
         this.folder = folder;
         this.force = force;
     }
 
-    /** File with the certificate of this name. */
+    /** Returns the certificate file for this name. */
     public Path certificate(String name) {
         return folder.resolve(name + ".pem");
     }
 
-    /** File with the key of the certificate of this name. */
+    /** Returns the private key file for this name. */
     public Path key(String name) {
         return folder.resolve(name + "-key.pem");
     }
 
-    /** File with the certificate of the authority, which everybody needs. */
+    /** Returns the file of the CA certificate, which all nodes and clients need. */
     public Path authority() {
         return certificate(CA);
     }
 
-    /** Makes the authority. */
+    /** Creates the CA. */
     public void makeAuthority(String subject) throws IOException {
         Files.createDirectories(folder);
         KeyPair pair = Issuer.newKey();
@@ -55,9 +59,9 @@ public final class CertificateFolder {
     }
 
     /**
-     * Makes the certificate of a node, by which other members know it too.
+     * Issues a node certificate, which also identifies the node to other members.
      *
-     * @param hosts names and addresses by which others reach it
+     * @param hosts the host names and IP addresses at which the node is reached
      */
     public void makeNode(String name, List<String> hosts) throws IOException {
         Set<String> names = new LinkedHashSet<>();
@@ -68,9 +72,9 @@ public final class CertificateFolder {
     }
 
     /**
-     * Makes the certificate of a service, which calls others too. No member takes it for one of them.
+     * Issues a service certificate, for both server and client use. Members do not accept it as a member certificate.
      *
-     * @param hosts names and addresses by which others reach it
+     * @param hosts the host names and IP addresses at which the service is reached
      */
     void makeService(String name, List<String> hosts) throws IOException {
         Set<String> names = new LinkedHashSet<>();
@@ -79,14 +83,14 @@ public final class CertificateFolder {
         make(name, own -> issuer().node(name, new ArrayList<>(names), own));
     }
 
-    /** Makes the certificate of a user. */
+    /** Issues a client certificate for a user. */
     void makeClient(String user) throws IOException {
         make(user, own -> issuer().client(user, own));
     }
 
     private void make(String name, Function<PublicKey, X509Certificate> signing) throws IOException {
         if (name.equals(CA)) {
-            throw new IllegalArgumentException("NAME: \"ca\" (expected: another; it is that of the authority)");
+            throw new IllegalArgumentException("NAME: \"ca\" (expected: another name; this one is reserved for the CA)");
         }
         KeyPair pair = Issuer.newKey();
         write(name, pair.getPrivate(), signing.apply(pair.getPublic()));
@@ -99,7 +103,7 @@ public final class CertificateFolder {
         Pem.write(certificate(name), text(certificate));
     }
 
-    /** Makes a certificate last as long again as it was made for. Its key stays, so that the two always fit. */
+    /** Renews a certificate for its original validity period. The key is kept, so certificate and key always match. */
     X509Certificate renew(Path file) throws IOException {
         List<X509Certificate> chain = PemText.certificates(file);
         X509Certificate old = chain.get(0);
@@ -111,12 +115,12 @@ public final class CertificateFolder {
             X509Certificate authority = PemText.certificates(authority()).get(0);
             if (!old.getIssuerX500Principal().equals(authority.getSubjectX500Principal())) {
                 throw new IllegalArgumentException(file + ": signed by " + old.getIssuerX500Principal() + " (expected: "
-                        + authority.getSubjectX500Principal() + ", the authority " + authority() + ")");
+                        + authority.getSubjectX500Principal() + ", the CA " + authority() + ")");
             }
             renewed = issuer().renew(old);
         }
         Pem.write(file, text(renewed));
-        // gRPC for Java takes a certificate over only when the files of its key and of its authority are new as well.
+        // grpc-java reloads a certificate only if the key file and the CA file have changed as well.
         for (Path beside : List.of(own, authority())) {
             if (Files.exists(beside)) {
                 Files.setLastModifiedTime(beside, FileTime.from(Instant.now()));
@@ -129,8 +133,8 @@ public final class CertificateFolder {
         if (!Files.exists(authority())) {
             throw new LocalFailure(
                     "NO_AUTHORITY",
-                    "there is no authority in " + folder.toAbsolutePath().normalize(),
-                    "Make one with `store cert ca`, or name its folder with --dir.",
+                    "there is no CA in " + folder.toAbsolutePath().normalize(),
+                    "Create one with `store cert ca`, or specify its directory with --dir.",
                     ExitCode.NO);
         }
         X509Certificate authority = PemText.certificates(authority()).get(0);
@@ -141,7 +145,7 @@ public final class CertificateFolder {
         try {
             return Pem.block("CERTIFICATE", certificate.getEncoded());
         } catch (CertificateEncodingException e) {
-            throw new IllegalStateException("what was just signed can be written", e);
+            throw new IllegalStateException("cannot encode a certificate that was just signed", e);
         }
     }
 }

@@ -35,17 +35,18 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signs certificates by the rules of RFC 5280. Only commands that make certificates load it, and with it Bouncy Castle.
+ * Signs X.509 certificates according to RFC 5280. Only commands that issue certificates load this class, and with it
+ * Bouncy Castle.
  */
 final class Issuer {
     static final Duration YEAR = Duration.ofDays(365);
     static final Duration LIFE_OF_AUTHORITY = Duration.ofDays(3650);
 
-    /** Clocks of machines differ. */
+    /** Validity starts this much earlier, to allow for clock skew. */
     private static final Duration BACKDATED = Duration.ofHours(1);
 
     private static final int SERIAL_BITS = 127;
-    /** What a renewed certificate takes over; the rest follows from keys and names. */
+    /** The extensions that a renewal copies. The others are derived from the keys and names. */
     private static final List<ASN1ObjectIdentifier> KEPT = List.of(
             Extension.basicConstraints,
             Extension.keyUsage,
@@ -55,13 +56,17 @@ final class Issuer {
     private final @Nullable X509Certificate authority;
     private final PrivateKey key;
 
-    /** @param authority null for one that signs itself */
+    /**
+     * Creates an issuer.
+     *
+     * @param authority the CA certificate, or null to self-sign
+     */
     Issuer(@Nullable X509Certificate authority, PrivateKey key) {
         this.authority = authority;
         this.key = key;
     }
 
-    /** A key of the curve P-256, which everybody takes. */
+    /** Generates a key pair on the curve P-256, which is universally supported. */
     static KeyPair newKey() {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
@@ -72,7 +77,7 @@ final class Issuer {
         }
     }
 
-    /** A certificate that signs others, and itself. */
+    /** Creates a self-signed CA certificate. */
     X509Certificate authority(String name, PublicKey own) {
         return sign(subject(name), own, LIFE_OF_AUTHORITY, to -> {
             to.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
@@ -80,7 +85,7 @@ final class Issuer {
         });
     }
 
-    /** A certificate of who is called by these names, and calls others. */
+    /** Issues a certificate for server and client authentication, with the hosts as subject alternative names. */
     X509Certificate node(String name, List<String> hosts, PublicKey own) {
         GeneralName[] names = hosts.stream()
                 .map(host -> new GeneralName(isAddress(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
@@ -91,12 +96,12 @@ final class Issuer {
         });
     }
 
-    /** A certificate of a user. */
+    /** Issues a certificate for client authentication. */
     X509Certificate client(String name, PublicKey own) {
         return sign(subject(name), own, YEAR, to -> leaf(to, KeyPurposeId.id_kp_clientAuth));
     }
 
-    /** The same certificate once more, for as long as it was made for first. */
+    /** Reissues a certificate for its original validity period. */
     X509Certificate renew(X509Certificate old) {
         Duration life = Duration.between(
                         old.getNotBefore().toInstant(), old.getNotAfter().toInstant())
@@ -126,12 +131,12 @@ final class Issuer {
         return host.indexOf(':') >= 0 || host.chars().allMatch(c -> c == '.' || (c >= '0' && c <= '9'));
     }
 
-    /** Adds what kind of certificate it is. */
+    /** Adds the extensions that determine the certificate's purpose. */
     private interface Extensions {
         void add(X509v3CertificateBuilder to) throws IOException, GeneralSecurityException;
     }
 
-    @SuppressWarnings("JavaUtilDate") // Bouncy Castle takes no other.
+    @SuppressWarnings("JavaUtilDate") // Bouncy Castle's API requires Date.
     private X509Certificate sign(X500Name subject, PublicKey own, Duration life, Extensions extensions) {
         Instant now = Instant.now();
         X500Name issuer = authority == null
@@ -156,7 +161,7 @@ final class Issuer {
             return new JcaX509CertificateConverter()
                     .getCertificate(certificate.build(new JcaContentSignerBuilder(algorithm).build(key)));
         } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
-            throw new IllegalArgumentException("certificate of " + subject + ": cannot be made: " + e.getMessage(), e);
+            throw new IllegalArgumentException("cannot issue the certificate for " + subject + ": " + e.getMessage(), e);
         }
     }
 }

@@ -11,7 +11,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Base64;
 
-/** Writes PEM files, each whole or not at all. */
+/** Writes PEM files atomically. */
 final class Pem {
     private static final Base64.Encoder LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
 
@@ -21,23 +21,24 @@ final class Pem {
         return "-----BEGIN " + label + "-----\n" + LINES.encodeToString(content) + "\n-----END " + label + "-----\n";
     }
 
-    /** Fails if the file exists and must not be replaced. */
+    /** Fails if the file exists and may not be overwritten. */
     static void requireNew(Path file, boolean force) {
         if (!force && Files.exists(file)) {
             throw new LocalFailure(
                     "FILE_EXISTS",
                     file + ": exists (expected: a new file)",
-                    "`store cert renew` makes an existing certificate last longer; --force replaces files.",
+                    "Use `store cert renew` to extend an existing certificate, or --force to overwrite"
+                            + " the files.",
                     ExitCode.CONFLICT);
         }
     }
 
-    /** Writes a file that its owner alone may read. */
+    /** Writes a file that only its owner can read. */
     static void writeSecret(Path file, String text) throws IOException {
         write(file, text, "rw-------");
     }
 
-    /** Writes a file that everybody may read. */
+    /** Writes a world-readable file. */
     static void write(Path file, String text) throws IOException {
         write(file, text, "rw-r--r--");
     }
@@ -45,14 +46,14 @@ final class Pem {
     private static void write(Path file, String text, String permissions) throws IOException {
         Path folder = file.toAbsolutePath().getParent();
         if (folder == null) {
-            throw new IOException(file + ": no file can be written there");
+            throw new IOException(file + ": not a valid file path");
         }
         Path part;
         try {
             FileAttribute<?> mode = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
             part = Files.createTempFile(folder, file.getFileName().toString(), ".part", mode);
         } catch (UnsupportedOperationException e) {
-            // A file system without owners: the folder protects it.
+            // The file system has no POSIX permissions, so the directory must protect the file.
             part = Files.createTempFile(folder, file.getFileName().toString(), ".part");
         }
         try {

@@ -13,7 +13,7 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 
-/** A certificate as commands show it. */
+/** A row of the certificate table that the commands print. */
 record Shown(Path file, X509Certificate certificate) {
     static final Columns<Shown> COLUMNS = new Columns<Shown>()
             .text("FILE", "file", row -> row.file.toString())
@@ -37,7 +37,7 @@ record Shown(Path file, X509Certificate certificate) {
         return certificate.getNotAfter().toInstant();
     }
 
-    /** Less than 0 once it has expired. */
+    /** Returns a negative number if the certificate has expired. */
     private long daysLeft() {
         return Math.floorDiv(Duration.between(Instant.now(), notAfter()).toSeconds(), 86_400L);
     }

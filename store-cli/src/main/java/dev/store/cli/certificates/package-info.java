@@ -1,4 +1,4 @@
-/** The commands {@code store cert …}: a small authority of one's own, for those who have none. */
+/** The {@code store cert} commands: a small built-in certificate authority (CA). */
 @NullMarked
 package dev.store.cli.certificates;
 

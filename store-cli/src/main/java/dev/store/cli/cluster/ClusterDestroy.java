@@ -10,12 +10,13 @@ import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+/** The {@code store cluster destroy} command: kill all nodes and delete their data. */
 @Command(name = "destroy", header = "Kill all nodes and delete their data.")
 final class ClusterDestroy extends LocalCommand {
     @Option(
             names = {"-y", "--yes"},
             order = 1,
-            description = "Do not ask.")
+            description = "Do not ask for confirmation.")
     boolean yes;
 
     ClusterDestroy(Context context) {
@@ -26,7 +27,7 @@ final class ClusterDestroy extends LocalCommand {
     int run(Screen screen) throws IOException {
         LocalCluster cluster = local.cluster(context.environment());
         if (!yes && !confirmed(cluster)) {
-            context.err().println("store: nothing was deleted; answer y, or give --yes");
+            context.err().println("store: nothing was deleted; enter y to confirm, or pass --yes");
             return ExitCode.NO;
         }
         cluster.destroy();

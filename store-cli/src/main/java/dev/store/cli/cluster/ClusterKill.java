@@ -7,12 +7,13 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store cluster kill} command: kill a node with SIGKILL, to simulate a crash. */
 @Command(
         name = "kill",
-        header = "Kill a node with SIGKILL, as a crash would.",
-        footer = {"", "Examples:", "  store cluster kill 2", "  store cluster restart 2      brings it back"})
+        header = "Kill a node with SIGKILL, to simulate a crash.",
+        footer = {"", "Examples:", "  store cluster kill 2", "  store cluster restart 2      starts it again"})
 final class ClusterKill extends LocalCommand {
-    @Parameters(index = "0", paramLabel = "N", description = "Number of the node.")
+    @Parameters(index = "0", paramLabel = "N", description = "Node number.")
     int number;
 
     ClusterKill(Context context) {

@@ -9,9 +9,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "restart", header = "Stop a node in good order, if it runs, and start it again.")
+/** The {@code store cluster restart} command: stop a node gracefully if it is running, and start it again. */
+@Command(name = "restart", header = "Stop a node gracefully if it is running, and start it again.")
 final class ClusterRestart extends LocalCommand {
-    @Parameters(index = "0", paramLabel = "N", description = "Number of the node.")
+    @Parameters(index = "0", paramLabel = "N", description = "Node number.")
     int number;
 
     @Option(
@@ -19,7 +20,7 @@ final class ClusterRestart extends LocalCommand {
             paramLabel = "TIME",
             defaultValue = "60s",
             order = 1,
-            description = "Longest time to wait until it follows a leader. Default: ${DEFAULT-VALUE}.")
+            description = "How long to wait until the node knows a leader. Default: ${DEFAULT-VALUE}.")
     String wait = "60s";
 
     ClusterRestart(Context context) {

@@ -12,12 +12,14 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+/** The {@code store cluster start} command: start a cluster of node processes on this machine. */
 @Command(
         name = "start",
-        header = "Start a cluster of real node processes on this machine.",
+        header = "Start a cluster of node processes on this machine.",
         description = {
-            "Writes a store.yaml for each node into the folder, starts the processes, and waits until they have a",
-            "leader. Started again after a stop, it goes on with the data that is there."
+            "Writes a store.yaml for each node into the cluster's directory, starts the nodes and waits"
+                    + " for a leader.",
+            "A stopped cluster restarts with its existing data."
         },
         footer = {
             "",
@@ -45,7 +47,7 @@ final class ClusterStart extends LocalCommand {
     @Option(
             names = "--secure",
             order = 3,
-            description = "Use TLS, and let nobody in but an administrator, for whom a context is made.")
+            description = "Enable TLS and access control, and save an administrator's credentials as the current context.")
     boolean secure;
 
     @Option(
@@ -53,7 +55,7 @@ final class ClusterStart extends LocalCommand {
             paramLabel = "TIME",
             defaultValue = "60s",
             order = 4,
-            description = "Longest time to wait for a leader. Default: ${DEFAULT-VALUE}.")
+            description = "How long to wait for a leader. Default: ${DEFAULT-VALUE}.")
     String wait = "60s";
 
     ClusterStart(Context context) {
@@ -93,7 +95,7 @@ final class ClusterStart extends LocalCommand {
         return ExitCode.OK;
     }
 
-    /** The plan asked for; that of the folder if it has one, which then must not be contradicted. */
+    /** Returns the layout to start. A layout saved in the directory is reused, and the options must agree with it. */
     private Plan plan(Path folder) {
         Optional<Plan> kept = Plan.read(folder);
         if (kept.isEmpty()) {
@@ -109,16 +111,16 @@ final class ClusterStart extends LocalCommand {
             throw new LocalFailure(
                     "OTHER_PLAN",
                     "the cluster in " + folder + " has " + plan.size() + " nodes from port " + plan.basePort()
-                            + ", not as asked for",
-                    "Start it without --nodes and --base-port, remove it with `store cluster destroy`, or name another"
-                            + " folder with --dir.",
+                            + ", which differs from the options",
+                    "Start it without --nodes and --base-port, delete it with `store cluster destroy`,"
+                            + " or choose another directory with --dir.",
                     ExitCode.CONFLICT);
         }
         if (secure && !plan.secure()) {
             throw new LocalFailure(
                     "OTHER_PLAN",
                     "the cluster in " + folder + " was started without --secure",
-                    "Remove it with `store cluster destroy`, or name another folder with --dir.",
+                    "Delete it with `store cluster destroy`, or choose another directory with --dir.",
                     ExitCode.CONFLICT);
         }
         return plan;

@@ -10,10 +10,12 @@ import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
 
+/** The {@code store cluster status} command: show the process, role, revision and lag of each node. */
 @Command(
         name = "status",
         header = "Show the process, role, revision and lag of each node.",
-        description = "Exit code 3 if no running node knows a leader, 1 if there is no cluster in the folder.")
+        description = "The role `silent` means that the process is running but does not respond. The exit code is 3 if"
+                + " no running node knows a leader, and 1 if the directory holds no cluster.")
 final class ClusterStatus extends LocalCommand {
     ClusterStatus(Context context) {
         super(context);
@@ -61,7 +63,7 @@ final class ClusterStatus extends LocalCommand {
                 .cell(
                         "NOTE",
                         state -> state.serves()
-                                ? "serves; `store status` shows more to those who may see it"
+                                ? "serving; for details, run `store status` as an authorized user"
                                 : String.join("; ", said(state).getProblemsList()))
                 .flexible();
     }

@@ -6,7 +6,8 @@ import dev.store.cli.print.Json;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 
-@Command(name = "stop", header = "Stop all nodes in good order; their data stays.")
+/** The {@code store cluster stop} command: stop all nodes gracefully and keep their data. */
+@Command(name = "stop", header = "Stop all nodes gracefully and keep their data.")
 final class ClusterStop extends LocalCommand {
     ClusterStop(Context context) {
         super(context);

@@ -8,20 +8,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a node's configuration says that its data is. The path is absolute, so that a node may be started from anywhere;
- * but the folder of a cluster may have been moved or copied since, and a copy must never open the data of the original.
+ * Maintains the data directory path in a local node's settings file. The path is absolute, so that the node can be
+ * started from any directory. But the cluster's directory may have been moved or copied, and a copy must never open the
+ * data of the original.
  */
 final class DataPlace {
     private DataPlace() {}
 
-    /** The line that names a data folder in a configuration. */
+    /** Returns the line of the settings file that sets the data directory. */
     static String line(Path data) {
         return "  data: '" + data.toString().replace("'", "''") + "'";
     }
 
     /**
-     * Makes the configuration name the data folder beside it, if it names the one that stands beside another copy of this
-     * configuration. A place that somebody chose stays.
+     * Points the settings file at the data directory next to it, if the cluster was moved or copied. A path that the
+     * user chose is kept.
      */
     static void settle(LocalNode node) throws IOException {
         String before = Files.readString(node.config());

@@ -19,13 +19,16 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The folder of a local cluster. */
+/** Locates, creates, locks and deletes the directory of a local cluster. */
 final class Folder {
     private static final long USABLE_BYTES_MIN = 64L * 1024 * 1024;
 
     private Folder() {}
 
-    /** The folder asked for: {@code --dir}, else STORE_LOCAL_DIR, else one below the user's data folder. */
+    /**
+     * Returns the directory from {@code --dir}, else from STORE_LOCAL_DIR, else the default in the user's data
+     * directory.
+     */
     static Path of(@Nullable Path asked, Map<String, String> environment) {
         if (asked != null) {
             return asked.toAbsolutePath().normalize();
@@ -53,12 +56,12 @@ final class Folder {
         }
     }
 
-    /** Makes the folder if need be, and makes sure that something can be written into it. */
+    /** Creates the directory if necessary, and checks that it is writable and has enough free space. */
     static void requireUsable(Path folder) {
         try {
             createPrivate(folder);
             Path probe = Files.createTempFile(folder, "probe", "");
-            Files.writeString(probe, "written to see whether it can be");
+            Files.writeString(probe, "write test");
             Files.delete(probe);
         } catch (IOException e) {
             throw unusable(folder, e);
@@ -69,25 +72,26 @@ final class Folder {
                     "FOLDER_UNUSABLE",
                     folder + ": " + (usable >> 20) + " MiB are free (expected: at least " + (USABLE_BYTES_MIN >> 20)
                             + " MiB)",
-                    "Make room, or name another folder with --dir.",
+                    "Free some disk space, or choose another directory with --dir.",
                     ExitCode.FAILED);
         }
     }
 
     static LocalFailure unusable(Path folder, IOException e) {
         String why = String.valueOf(e.getMessage());
-        String hint = "Make it writable, or name another folder with --dir.";
+        String hint = "Make it writable, or choose another directory with --dir.";
         if (e instanceof AccessDeniedException denied) {
             why = FileAccess.denial(Path.of(denied.getFile()));
-            hint = "Run the command as the owner, change the owner with chown -R, or name another folder with --dir.";
+            hint = "Run the command as the owner, change the owner with chown -R, or choose another directory"
+                    + " with --dir.";
         } else if (e instanceof FileSystemException system && system.getReason() != null) {
             why = system.getFile() + ": " + system.getReason();
         }
         return new LocalFailure(
-                "FOLDER_UNUSABLE", "cannot use the folder " + folder + ": " + why, hint, ExitCode.FAILED);
+                "FOLDER_UNUSABLE", "cannot use the directory " + folder + ": " + why, hint, ExitCode.FAILED);
     }
 
-    /** Keeps a second command from changing the same cluster at the same time. */
+    /** Locks the directory, so that two commands cannot change the same cluster concurrently. */
     static FileChannel lock(Path folder) throws IOException {
         FileChannel channel =
                 FileChannel.open(folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -97,18 +101,18 @@ final class Folder {
                 return channel;
             }
         } catch (OverlappingFileLockException e) {
-            // The same as a lock that another process holds.
+            // Treat this like a lock that another process holds.
             channel.close();
         }
         channel.close();
         throw new LocalFailure(
                 "BUSY",
-                "another command is at work on the cluster in " + folder,
-                "Wait until it is done.",
+                "another command is changing the cluster in " + folder,
+                "Wait until it has finished.",
                 ExitCode.CONFLICT);
     }
 
-    /** Deletes a folder with all that is in it; links are deleted, not followed. */
+    /** Deletes a directory recursively. Symbolic links are deleted, not followed. */
     static void delete(Path folder) throws IOException {
         if (!Files.exists(folder)) {
             return;

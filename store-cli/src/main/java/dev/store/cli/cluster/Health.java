@@ -5,11 +5,11 @@ import com.google.protobuf.Int32Value;
 import dev.store.cli.call.Calls;
 import dev.store.cli.call.Method;
 
-/** Whether a member serves, which it tells everybody, whatever rights hold (grpc.health.v1). */
+/** Calls the standard gRPC health check (grpc.health.v1), which requires no permission. */
 final class Health {
     /**
-     * The first field of the answer, an enum, is read as the number that it is on the wire: gRPC's own classes of these messages are
-     * in no jar that a command needs.
+     * Parses the response's first field, an enum, as the integer that it is on the wire. gRPC's own classes for these
+     * messages are not on the CLI's class path.
      */
     private static final Method<Empty, Int32Value> CHECK =
             new Method<>("/grpc.health.v1.Health/Check", Int32Value.parser(), Method.Effect.READ);

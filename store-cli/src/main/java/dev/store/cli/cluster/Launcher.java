@@ -5,13 +5,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** How the user calls this program, so that what is proposed can be typed as it stands. */
+/** Determines how the user invokes this program, so that suggested commands can be copied as printed. */
 final class Launcher {
     private static final String NAME = "store";
 
     private Launcher() {}
 
-    /** {@code store} if a shell finds it, else the way to it from where the user is. */
+    /** Returns {@code store} if it is on the PATH, and otherwise the launcher's path from the working directory. */
     static String typed(Map<String, String> environment, Path here) {
         String launcher = environment.getOrDefault("STORE_LAUNCHER", "");
         if (launcher.isBlank()) {

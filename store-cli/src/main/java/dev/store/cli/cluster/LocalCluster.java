@@ -12,9 +12,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A cluster of processes on this machine. */
+/** Starts, stops and deletes a cluster of node processes on this machine. */
 final class LocalCluster {
-    /** Longer than a node takes to hand over and close, see node.shutdown-timeout. */
+    /** Longer than a node needs to transfer leadership and shut down; see node.shutdown-timeout. */
     private static final long STOP_MILLIS = 60_000;
 
     private static final long KILL_MILLIS = 10_000;
@@ -24,6 +24,8 @@ final class LocalCluster {
     private final List<String> launcher;
 
     /**
+     * Creates a handle for a cluster.
+     *
      * @param launcher the command that starts a server
      */
     LocalCluster(Plan plan, List<String> launcher) {
@@ -31,23 +33,23 @@ final class LocalCluster {
         this.launcher = List.copyOf(launcher);
     }
 
-    /** The cluster kept in a folder. */
+    /** Opens the cluster that is saved in a directory. */
     static LocalCluster existing(Path folder, List<String> launcher) {
         Plan plan = Plan.read(folder)
                 .orElseThrow(() -> new LocalFailure(
                         "NO_CLUSTER",
                         "there is no cluster in " + folder,
-                        "Start one with `store cluster start`, or name its folder with --dir.",
+                        "Start one with `store cluster start`, or specify its directory with --dir.",
                         ExitCode.NO));
         return new LocalCluster(plan, launcher);
     }
 
-    /** How it is laid out. */
+    /** Returns the cluster's layout. */
     Plan plan() {
         return plan;
     }
 
-    /** Starts the nodes that do not run, and waits until all of them have a leader. */
+    /** Starts the nodes that are not running, and waits until all of them know a leader. */
     void start(long timeoutMillis, Progress progress) throws IOException {
         Folder.requireUsable(plan.folder());
         try (FileChannel lock = Folder.lock(plan.folder())) {
@@ -60,11 +62,12 @@ final class LocalCluster {
             if (absent.isEmpty()) {
                 throw new LocalFailure(
                         "ALREADY_RUNS",
-                        "the cluster in " + plan.folder() + " runs already",
-                        "`store cluster status` shows it. For a second one, give both --dir and --base-port.",
+                        "the cluster in " + plan.folder() + " is already running",
+                        "`store cluster status` shows it. To start a second cluster, pass both --dir and"
+                                + " --base-port.",
                         ExitCode.CONFLICT);
             }
-            // All checks before the first start: a cluster starts whole or not at all.
+            // Check all ports before starting any node, so that a conflict does not leave a partial cluster.
             for (LocalNode node : absent) {
                 PortCheck.requireFree(node);
             }
@@ -76,7 +79,7 @@ final class LocalCluster {
             }
             awaitLeader(absent, timeoutMillis, progress);
             if (plan.secure()) {
-                progress.waiting("turning rights on");
+                progress.waiting("enabling access control");
                 new LocalSecurity(plan.folder()).enforce(plan);
             }
         } catch (FileSystemException e) {
@@ -116,8 +119,7 @@ final class LocalCluster {
                 throw new LocalFailure(
                         "NOT_READY",
                         "the cluster has no leader after " + millis / 1000 + " s: " + words,
-                        "It goes on trying. The logs are " + plan.folder() + "/node*/store.log; `store cluster stop`"
-                                + " ends it.",
+                        "The nodes keep trying. Their logs are in " + plan.folder() + "/node*/store.log; `store cluster stop` stops them.",
                         ExitCode.UNAVAILABLE);
             }
             progress.waiting(millis / 1000 + " s: " + words);
@@ -128,19 +130,19 @@ final class LocalCluster {
     private LocalFailure ended(LocalNode node) {
         return new LocalFailure(
                 "NODE_ENDED",
-                node.name() + " ended while it started. The end of its log " + node.log() + ":"
+                node.name() + " exited during startup. Last lines of its log " + node.log() + ":"
                         + process(node).logTail(),
-                "The other nodes go on; `store cluster stop` ends them.",
+                "The other nodes are still running; `store cluster stop` stops them.",
                 ExitCode.FAILED);
     }
 
-    /** How each node is. */
+    /** Returns the state of each node. */
     List<NodeState> states() {
         Approach approach = plan.approach();
         return plan.nodes().stream().map(node -> NodeState.of(node, approach)).toList();
     }
 
-    /** Ends all nodes in good order, followers of the last node first; returns how many ran. */
+    /** Stops the nodes gracefully, one after another, and returns how many were running. */
     int stop(Progress progress) throws IOException {
         try (FileChannel lock = Folder.lock(plan.folder())) {
             int stopped = 0;
@@ -155,7 +157,7 @@ final class LocalCluster {
         }
     }
 
-    /** Stops a node, if it runs, and starts it again. */
+    /** Stops a node if it is running, and starts it again. */
     void restart(int number, long timeoutMillis, Progress progress) throws IOException {
         LocalNode node = plan.node(number);
         try (FileChannel lock = Folder.lock(plan.folder())) {
@@ -165,11 +167,11 @@ final class LocalCluster {
             }
             start(node, progress);
         }
-        // Without the lock: it may take the start of another node until there is a leader.
+        // Wait without the lock: electing a leader may require another command to start a second node.
         awaitLeader(List.of(node), timeoutMillis, progress);
     }
 
-    /** Ends a node as a crash does; false if it did not run. */
+    /** Kills a node with SIGKILL. Returns false if it was not running. */
     boolean kill(int number) throws IOException {
         LocalNode node = plan.node(number);
         try (FileChannel lock = Folder.lock(plan.folder())) {
@@ -177,7 +179,7 @@ final class LocalCluster {
         }
     }
 
-    /** Ends all nodes and deletes all their data. */
+    /** Kills all nodes and deletes their data. */
     void destroy() throws IOException {
         try (FileChannel lock = Folder.lock(plan.folder())) {
             for (LocalNode node : plan.nodes()) {
@@ -192,7 +194,7 @@ final class LocalCluster {
             Files.deleteIfExists(plan.folder().resolve("cluster.properties"));
             Files.deleteIfExists(plan.folder().resolve("lock"));
         }
-        // Only if nothing of somebody else's is in it.
+        // Keep the directory if it contains other files.
         try {
             Files.deleteIfExists(plan.folder());
         } catch (DirectoryNotEmptyException e) {

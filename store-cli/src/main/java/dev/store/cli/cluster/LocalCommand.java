@@ -8,7 +8,7 @@ import java.nio.file.AccessDeniedException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 
-/** A command about the cluster on this machine. */
+/** Base class of the commands that manage the local cluster. */
 abstract class LocalCommand implements Callable<Integer> {
     final Context context;
 
@@ -36,6 +36,6 @@ abstract class LocalCommand implements Callable<Integer> {
         });
     }
 
-    /** Does what the command is for, and returns its exit code. */
+    /** Runs the command and returns its exit code. */
     abstract int run(Screen screen) throws IOException;
 }

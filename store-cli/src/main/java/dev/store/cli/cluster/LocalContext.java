@@ -7,13 +7,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** The user's context for a local cluster that is secured, so that the next command simply works. */
+/** Saves the connection settings of a secured local cluster as a context, so that later commands need no options. */
 final class LocalContext {
     private static final String NAME = "local";
 
     private LocalContext() {}
 
-    /** Makes it the current one, and returns its name. */
+    /** Saves the context, makes it current and returns its name. */
     static String use(Plan plan, LocalSecurity security, Map<String, String> environment) throws IOException {
         KnownFile file = KnownFile.of(environment);
         KnownClusters known = file.read();
@@ -29,7 +29,7 @@ final class LocalContext {
         return name;
     }
 
-    /** Forgets it when the cluster is deleted: its files are gone too. */
+    /** Removes the contexts of a deleted cluster, whose certificate and token files no longer exist. */
     static void forget(Path folder, Map<String, String> environment) throws IOException {
         KnownFile file = KnownFile.of(environment);
         KnownClusters known = file.read();

@@ -4,29 +4,29 @@ import dev.store.cli.call.Endpoint;
 import java.nio.file.Path;
 
 /**
- * One node of a local cluster.
+ * The name, ports and files of one node of a local cluster.
  *
- * @param number 1, 2, …
- * @param folder everything of the node
- * @param clientPort the first of its ports
+ * @param number the node number, from 1
+ * @param folder the node's directory
+ * @param clientPort the first of the node's ports
  */
 record LocalNode(int number, Path folder, int clientPort) {
-    /** How far the ports of one node are from those of the next; the plan of ports is in docs/reference/cli.md. */
+    /** The distance between the ports of consecutive nodes. docs/reference/cli.md lists the ports. */
     static final int PORTS_PER_NODE = 10;
 
     static final String HOST = "127.0.0.1";
 
-    /** Its name in the cluster. */
+    /** Returns the node's member name. */
     String name() {
         return "node" + number;
     }
 
-    /** Where it listens for clients. */
+    /** Returns the client address. */
     Endpoint endpoint() {
         return new Endpoint(HOST, clientPort);
     }
 
-    /** Where it listens for other members. */
+    /** Returns the Raft address. */
     Endpoint raftEndpoint() {
         return new Endpoint(HOST, clientPort + 1);
     }
@@ -39,7 +39,7 @@ record LocalNode(int number, Path folder, int clientPort) {
         return folder.resolve("data");
     }
 
-    /** What the process prints. */
+    /** Returns the file that receives the process's output. */
     Path log() {
         return folder.resolve("store.log");
     }

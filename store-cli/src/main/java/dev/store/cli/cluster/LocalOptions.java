@@ -9,14 +9,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Options of every command about the cluster on this machine. */
+/** The options that all {@code store cluster} commands share. */
 final class LocalOptions {
     @Option(
             names = "--dir",
-            paramLabel = "FOLDER",
+            paramLabel = "DIR",
             order = 100,
             description = {
-                "Folder of the cluster. Default: $$STORE_LOCAL_DIR, else store/cluster in $$XDG_DATA_HOME or",
+                "Directory of the cluster. Default: $$STORE_LOCAL_DIR, else store/cluster in $$XDG_DATA_HOME or",
                 "~/.local/share."
             })
     @Nullable
@@ -27,7 +27,7 @@ final class LocalOptions {
             paramLabel = "FORMAT",
             defaultValue = "text",
             order = 103,
-            description = "Print ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
+            description = "Output format: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
     Format output = Format.text;
 
     boolean json() {
@@ -42,13 +42,13 @@ final class LocalOptions {
         return LocalCluster.existing(folder(environment), launcher(environment));
     }
 
-    /** What starts a server: bin/store says where it is itself. */
+    /** Returns the command that starts a server. bin/store passes its own path in STORE_LAUNCHER. */
     static List<String> launcher(Map<String, String> environment) {
         String launcher = environment.getOrDefault("STORE_LAUNCHER", "");
         if (launcher.isBlank()) {
             throw new LocalFailure(
                     "LOCAL_FAILURE",
-                    "STORE_LAUNCHER is not set, so it is not known how to start a node",
+                    "cannot start a node: STORE_LAUNCHER is not set",
                     "Run this command through bin/store.",
                     ExitCode.FAILED);
         }

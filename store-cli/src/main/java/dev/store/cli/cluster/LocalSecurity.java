@@ -20,8 +20,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a local cluster is secured with, all of it in its folder: an authority, a certificate for each node, and the token of an
- * administrator, by which the commands about the cluster find in, whatever the user's context says.
+ * The credentials of a secured local cluster, all stored in its directory: a CA, a certificate for each node, and an
+ * administrator token. The {@code store cluster} commands authenticate with that token, regardless of the user's
+ * context.
  */
 final class LocalSecurity {
     private static final String ADMINISTRATOR = "administrator";
@@ -47,19 +48,19 @@ final class LocalSecurity {
         return folder.resolve(ADMINISTRATOR + ".token");
     }
 
-    /** The token before rights are enforced. */
+    /** Returns the file that holds the token until access control is enforced. */
     private Path freshToken() {
         return folder.resolve(ADMINISTRATOR + ".token.new");
     }
 
-    /** Deletes all of it. */
+    /** Deletes the certificates and the token. */
     void delete() throws IOException {
         Folder.delete(certificates(folder));
         Files.deleteIfExists(token());
         Files.deleteIfExists(freshToken());
     }
 
-    /** Makes the certificates of a cluster that is started for the first time. */
+    /** Issues the certificates for the cluster's first start. */
     void prepare(List<LocalNode> nodes) throws IOException {
         certificates.makeAuthority("Store local CA");
         for (LocalNode node : nodes) {
@@ -67,14 +68,14 @@ final class LocalSecurity {
         }
     }
 
-    /** The settings of a node, with paths that hold wherever the folder of the cluster is. */
+    /** Returns the TLS settings of a node. The paths are relative, so the cluster's directory can be moved. */
     static String settings(LocalNode node) {
         String certificate = "../certificates/" + node.name();
         return "tls:\n  mode: require\n  certificate: " + certificate + ".pem\n  key: " + certificate
                 + "-key.pem\n  authorities: ../certificates/ca.pem\n";
     }
 
-    /** How the commands about the cluster talk to it. */
+    /** Returns the credentials with which the {@code store cluster} commands connect. */
     Approach approach() {
         return new Approach(TlsFiles.read(authority(), null, null), null, keptToken());
     }
@@ -88,14 +89,14 @@ final class LocalSecurity {
             }
             return null;
         } catch (IOException e) {
-            // What it is for will say that it is missing.
+            // The request that needs the token will fail as unauthenticated.
             return null;
         }
     }
 
     /**
-     * Turns rights on, once: until then everybody on this machine may do everything. The token is kept before they are enforced,
-     * so that whatever is interrupted can be gone on with.
+     * Enforces access control, unless that is already done. Until then, any local user has full access. The token is
+     * saved first, so that an interrupted start can be resumed.
      */
     void enforce(Plan plan) throws IOException {
         if (Files.exists(token())) {
@@ -137,7 +138,7 @@ final class LocalSecurity {
             if (e.code() != ErrorCode.TOKEN_EXISTS) {
                 throw e;
             }
-            // Of a start that was interrupted before it could keep the token.
+            // The token is left over from a start that was interrupted before it saved the secret.
             var unused = calls.unary(
                     AccessMethods.revokeToken(),
                     RevokeTokenRequest.newBuilder().setName(ADMINISTRATOR).build());

@@ -15,7 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Starts and ends the process of one node. */
+/** Starts and stops the process of one node. */
 final class NodeProcess {
     private static final int TAIL_LINES = 15;
     private static final int TAIL_BYTES = 16 * 1024;
@@ -24,19 +24,21 @@ final class NodeProcess {
     private final List<String> launcher;
 
     /**
-     * @param launcher the command that starts a server, to which {@code --config FILE} is added
+     * Creates a handle for a node.
+     *
+     * @param launcher the command that starts a server, to which {@code --config FILE} is appended
      */
     NodeProcess(LocalNode node, List<String> launcher) {
         this.node = node;
         this.launcher = List.copyOf(launcher);
     }
 
-    /** The running process; empty if it does not run. */
+    /** Returns the node's process, or empty if it is not running. */
     Optional<ProcessHandle> running() {
         return Tracked.find(node);
     }
 
-    /** Starts the node, which must not run. The process lives on when this one and its terminal have gone. */
+    /** Starts the node, which must not be running. The process outlives this command and its terminal. */
     ProcessHandle start() throws IOException {
         PortCheck.requireFree(node);
         DataPlace.settle(node);
@@ -49,7 +51,7 @@ final class NodeProcess {
         builder.redirectInput(new File("/dev/null"));
         builder.redirectErrorStream(true);
         builder.redirectOutput(ProcessBuilder.Redirect.appendTo(node.log().toFile()));
-        // Variables meant for this command must not pass for the node's configuration, nor override its file.
+        // The node must not read this command's variables as settings that override its file.
         builder.environment()
                 .keySet()
                 .removeIf(variable -> variable.startsWith("STORE_")
@@ -60,7 +62,7 @@ final class NodeProcess {
         return process;
     }
 
-    /** A session of its own: ^C in this terminal, and the end of it, must not reach the node. */
+    /** Returns the prefix that starts a new session, so that Ctrl-C or closing the terminal does not stop the node. */
     private static List<String> detached() {
         for (String folder : List.of("/usr/bin", "/bin", "/usr/local/bin", "/opt/homebrew/bin")) {
             Path setsid = Path.of(folder, "setsid");
@@ -71,12 +73,12 @@ final class NodeProcess {
         return List.of("nohup");
     }
 
-    /** Ends the node with SIGTERM and waits; false if it did not run. */
+    /** Sends SIGTERM and waits for the node to exit. Returns false if it was not running. */
     boolean stop(long timeoutMillis) throws IOException {
         return end(false, timeoutMillis);
     }
 
-    /** Ends the node with SIGKILL, as a crash does; false if it did not run. */
+    /** Sends SIGKILL and waits for the node to exit. Returns false if it was not running. */
     boolean kill(long timeoutMillis) throws IOException {
         return end(true, timeoutMillis);
     }
@@ -98,8 +100,8 @@ final class NodeProcess {
         } catch (TimeoutException | ExecutionException e) {
             throw new LocalFailure(
                     "STILL_RUNS",
-                    node.name() + " (pid " + process.get().pid() + ") did not end within " + timeoutMillis + " ms",
-                    "Its log is " + node.log() + "; `store cluster kill " + node.number() + "` ends it at once.",
+                    node.name() + " (pid " + process.get().pid() + ") did not exit within " + timeoutMillis + " ms",
+                    "Its log is " + node.log() + "; `store cluster kill " + node.number() + "` kills it immediately.",
                     ExitCode.FAILED);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -109,7 +111,7 @@ final class NodeProcess {
         return true;
     }
 
-    /** The last lines of the node's log, for a message about its end. */
+    /** Returns the last lines of the node's log, for the message that reports its exit. */
     String logTail() {
         try {
             byte[] bytes = Files.readAllBytes(node.log());

@@ -11,11 +11,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node is.
+ * The observed state of a local node.
  *
- * @param pid its process; 0 if it does not run
- * @param status what it says of itself; null if it does not answer, or not to us
- * @param serves whether it says to everybody that it serves; asked only where rights keep its status from us
+ * @param pid the process id; 0 if the node is not running
+ * @param status the node's status; null if it did not respond or denied the request
+ * @param serves whether the health check reports SERVING; checked only if the status request was denied
  */
 record NodeState(LocalNode node, long pid, @Nullable StatusResponse status, boolean serves) {
     private static final long ANSWER_MILLIS = 2_000;
@@ -42,18 +42,18 @@ record NodeState(LocalNode node, long pid, @Nullable StatusResponse status, bool
         }
     }
 
-    /** Whether it answers and knows a leader. */
+    /** Returns whether the node responds and knows a leader. */
     boolean led() {
         return serves || (status != null && !status.getLeader().isEmpty());
     }
 
-    /** In a few words, while it starts. */
+    /** Returns a short description for the startup progress line. */
     String words() {
         if (pid == 0) {
-            return node.name() + " has ended";
+            return node.name() + " has exited";
         }
         if (status == null && !serves) {
-            return node.name() + " starts";
+            return node.name() + " is starting";
         }
         return node.name() + (led() ? " is ready" : " has no leader yet");
     }

@@ -15,22 +15,22 @@ import java.util.Properties;
 import java.util.StringJoiner;
 
 /**
- * How a local cluster is laid out; kept in its folder so that every later command finds it as it was started.
+ * The layout of a local cluster. It is saved in the cluster's directory, so that later commands use the same layout.
  *
- * @param folder where everything is
- * @param size number of nodes
- * @param basePort first port of the first node
- * @param secure whether it has TLS, and rights that hold
+ * @param folder the cluster's directory
+ * @param size the number of nodes
+ * @param basePort the first port of the first node
+ * @param secure whether TLS and access control are enabled
  */
 record Plan(Path folder, int size, int basePort, boolean secure) {
-    /** Most nodes on one machine. */
+    /** The maximum number of nodes. */
     static final int NODES_MAX = 9;
 
     private static final int PORT_MIN = 1024;
     private static final int PORT_MAX = 65_535;
     private static final String FILE = "cluster.properties";
 
-    /** An open one. */
+    /** Creates the layout of a cluster without TLS and access control. */
     Plan(Path folder, int size, int basePort) {
         this(folder, size, basePort, false);
     }
@@ -46,7 +46,7 @@ record Plan(Path folder, int size, int basePort, boolean secure) {
         }
     }
 
-    /** The nodes, in order of their number. */
+    /** Returns the nodes, ordered by number. */
     List<LocalNode> nodes() {
         List<LocalNode> nodes = new ArrayList<>();
         for (int number = 1; number <= size; number++) {
@@ -55,7 +55,7 @@ record Plan(Path folder, int size, int basePort, boolean secure) {
         return nodes;
     }
 
-    /** The node with a number. */
+    /** Returns the node with this number. */
     LocalNode node(int number) {
         if (number < 1 || number > size) {
             throw new IllegalArgumentException("node: " + number + " (expected: 1 to " + size + ")");
@@ -64,27 +64,27 @@ record Plan(Path folder, int size, int basePort, boolean secure) {
                 number, folder.resolve("node" + number), basePort + LocalNode.PORTS_PER_NODE * (number - 1));
     }
 
-    /** Where clients reach the nodes. */
+    /** Returns the client addresses of the nodes. */
     List<Endpoint> endpoints() {
         return nodes().stream().map(LocalNode::endpoint).toList();
     }
 
-    /** How commands about the cluster talk to its nodes. */
+    /** Returns the credentials with which the {@code store cluster} commands connect. */
     Approach approach() {
         return secure ? new LocalSecurity(folder).approach() : Approach.PLAIN;
     }
 
-    /** The endpoints as {@code --endpoints} takes them. */
+    /** Returns the endpoints in the format of {@code --endpoints}. */
     String endpointText() {
         StringJoiner text = new StringJoiner(",");
         endpoints().forEach(endpoint -> text.add(endpoint.toString()));
         return text.toString();
     }
 
-    /** The plan kept in a folder; empty if there is none. */
+    /** Reads the layout that is saved in a directory. Returns empty if there is none. */
     static Optional<Plan> read(Path folder) {
         Path file = folder.resolve(FILE);
-        // In a directory of another user, the file is not known to be missing.
+        // notExists is false in another user's unreadable directory, so the read below reports that error.
         if (Files.notExists(file) || Files.isRegularFile(folder)) {
             return Optional.empty();
         }
@@ -102,7 +102,7 @@ record Plan(Path folder, int size, int basePort, boolean secure) {
             throw new LocalFailure(
                     "CLUSTER_DAMAGED",
                     file + " cannot be read: " + e.getMessage(),
-                    "Remove the folder, or name another with --dir.",
+                    "Delete the directory, or choose another one with --dir.",
                     ExitCode.FAILED);
         }
     }
@@ -116,7 +116,7 @@ record Plan(Path folder, int size, int basePort, boolean secure) {
         }
     }
 
-    /** Keeps the plan and the configuration of each node. */
+    /** Saves the layout and writes the settings file of each node. */
     void write() throws IOException {
         if (secure) {
             new LocalSecurity(folder).prepare(nodes());

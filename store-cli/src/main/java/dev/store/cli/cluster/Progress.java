@@ -1,10 +1,10 @@
 package dev.store.cli.cluster;
 
-/** Where a long-running command says what it is doing. */
+/** Receives the progress messages of a long-running command. */
 interface Progress {
-    /** Something has happened; a line that stays. */
+    /** Prints a permanent line about a completed step. */
     void line(String text);
 
-    /** What is being waited for; replaced by what is said next. */
+    /** Shows a transient status line, which the next message replaces. */
     void waiting(String text);
 }

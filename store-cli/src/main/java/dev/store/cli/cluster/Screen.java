@@ -2,7 +2,7 @@ package dev.store.cli.cluster;
 
 import dev.store.cli.command.Context;
 
-/** Says on standard error how far a command is; on a terminal, what is waited for is one line that changes. */
+/** Prints progress to standard error. On a terminal, the status line is updated in place. */
 final class Screen implements Progress {
     private final Context context;
     private int shown;

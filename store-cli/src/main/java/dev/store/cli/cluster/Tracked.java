@@ -11,19 +11,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds the process of a node again.
+ * Maintains a node's PID file and finds the node's process from it.
  *
- * <p>A pid alone may by now belong to a stranger, after a crash or a restart of the machine. So the file also keeps
- * when the process started, and its command line must still name the node's configuration. Only a process that passes
- * both is ever signalled.
+ * <p>After a crash or reboot, the pid may belong to an unrelated process. The file therefore also records the process's
+ * start time, and the process's command line must still contain the node's settings file. Only a process that passes
+ * both checks is ever signalled.
  */
 final class Tracked {
-    /** The kernel's clock of process starts and the wall clock may be read a little apart. */
+    /** The kernel's process start time and the wall clock may be read at slightly different moments. */
     private static final Duration START_TOLERANCE = Duration.ofSeconds(2);
 
     private Tracked() {}
 
-    /** The running process of a node; empty if it does not run. */
+    /** Returns the node's process, or empty if it is not running. */
     static Optional<ProcessHandle> find(LocalNode node) {
         List<String> lines;
         try {
@@ -48,12 +48,12 @@ final class Tracked {
                             : ticks.equals(ProcessStart.of(pid)))
                     .filter(process -> mayName(commandLine(process), node));
         } catch (RuntimeException e) {
-            // A file that was cut off says nothing.
+            // A truncated file identifies no process.
             return Optional.empty();
         }
     }
 
-    /** Remembers the process of a node. */
+    /** Writes the node's PID file. */
     static void remember(LocalNode node, ProcessHandle process) throws IOException {
         Instant start = process.info().startInstant().orElseGet(Instant::now);
         Path temporary = node.folder().resolve("pid.new");
@@ -65,7 +65,7 @@ final class Tracked {
         Files.deleteIfExists(node.pidFile());
     }
 
-    /** By the clock, for files and systems that do not tell better. */
+    /** Compares wall-clock start times. This is the fallback if the file has no start ticks. */
     private static boolean startedAt(ProcessHandle process, Instant start) {
         return process.info()
                 .startInstant()
@@ -74,16 +74,16 @@ final class Tracked {
     }
 
     /**
-     * Whether a process with this command line may be the node. It is empty while a process turns into another program
-     * (execve), as a launcher does, for as long as a busy machine takes to load that program; the kernel's own processes,
-     * whose command line is always empty, did not start when the node did. The whole path must match: that of a copy may
-     * be the end of that of its original.
+     * Returns whether a process with this command line may be the node. The command line is empty during execve, which
+     * the launcher uses, and that can take a while on a busy machine. Kernel threads always have an empty command line,
+     * but fail the start time check. The whole path must match, because the path of a copied cluster may be a suffix of
+     * the original's path.
      */
     static boolean mayName(String commandLine, LocalNode node) {
         return commandLine.isEmpty() || (" " + commandLine + " ").contains(" " + node.config() + " ");
     }
 
-    /** A process that has ended but was not yet asked for by its parent is dead all the same. */
+    /** Returns whether the process is running. A zombie, which its parent has not yet reaped, counts as dead. */
     private static boolean alive(ProcessHandle process) {
         if (!process.isAlive()) {
             return false;
@@ -98,7 +98,7 @@ final class Tracked {
 
     private static String commandLine(ProcessHandle process) {
         try {
-            // ProcessHandle cuts long command lines off.
+            // ProcessHandle truncates long command lines.
             return Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"))
                     .replace('\0', ' ');
         } catch (IOException e) {

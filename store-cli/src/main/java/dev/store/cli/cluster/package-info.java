@@ -1,4 +1,4 @@
-/** {@code store cluster}: a cluster of real processes on this machine. */
+/** The {@code store cluster} commands, which run a cluster of node processes on this machine. */
 @NullMarked
 package dev.store.cli.cluster;
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 
-/** A command that talks to the cluster. */
+/** Base class of the short commands that send requests to the cluster. */
 public abstract class CallCommand implements Callable<Integer>, FastOptions {
     public final Context context;
 
@@ -34,25 +34,25 @@ public abstract class CallCommand implements Callable<Integer>, FastOptions {
         });
     }
 
-    /** What it asks the members with. */
+    /** Creates the client for this command. */
     protected Calls calls() {
         return calls(cluster.endpoints(context.environment()), cluster.timeoutMillis());
     }
 
-    /** Calls to some members only, or in another time. */
+    /** Creates a client for specific members or with a different timeout. */
     protected final Calls calls(List<Endpoint> members, long timeoutMillis) {
         return cluster.calls(context, members, timeoutMillis);
     }
 
-    /** Does what the command is for, and returns its exit code. */
+    /** Runs the command and returns its exit code. */
     protected abstract int run(Calls calls) throws IOException;
 
-    /** A list of rows that come to be in this array of the JSON document. */
+    /** Creates a listing whose JSON output has the rows in the named array. */
     protected final <R> Listing<R> listing(String rows, Columns<R> columns) {
         return new Listing<>(context, json(), rows, columns);
     }
 
-    /** Tells of a change that has nothing to show but its revision. */
+    /** Prints the confirmation of a write whose only result is its revision. */
     protected final int printChange(String what, ResponseHeader header) throws IOException {
         long revision = header.getRevision();
         context.println(

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Options of every command that talks to the cluster. */
+/** The options that all commands with a cluster connection share. */
 public final class ConnectionOptions implements FastOptions {
     private static final long TIMEOUT_MILLIS_MAX = 86_400_000;
     private static final long USUAL_TIMEOUT_MILLIS = 5_000;
@@ -20,7 +20,7 @@ public final class ConnectionOptions implements FastOptions {
             paramLabel = "HOST:PORT,...",
             order = 100,
             description = {
-                "Members to ask, tried in this order. Default: $STORE_ENDPOINTS, else those of the",
+                "Members to contact, tried in this order. Default: $STORE_ENDPOINTS, else those of the",
                 "context, else 127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420."
             })
     @Nullable
@@ -30,7 +30,7 @@ public final class ConnectionOptions implements FastOptions {
             names = "--timeout",
             paramLabel = "TIME",
             order = 101,
-            description = "Time for each call to the cluster, as in 500ms, 5s or 1m. Default: $STORE_TIMEOUT, else 5s.")
+            description = "Timeout of each request, such as 500ms, 5s or 1m. Default: $STORE_TIMEOUT, else 5s.")
     @Nullable
     String timeout;
 
@@ -38,7 +38,7 @@ public final class ConnectionOptions implements FastOptions {
             names = {"-n", "--namespace"},
             paramLabel = "NAME",
             order = 102,
-            description = "Namespace of the keys and leases. Default: $STORE_NAMESPACE, else default.")
+            description = "Namespace to use. Default: $STORE_NAMESPACE, else `default`.")
     @Nullable
     String namespace;
 
@@ -47,7 +47,7 @@ public final class ConnectionOptions implements FastOptions {
             paramLabel = "FORMAT",
             defaultValue = "text",
             order = 103,
-            description = "Print ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
+            description = "Output format: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
     Format output = Format.text;
 
     @Mixin
@@ -65,7 +65,7 @@ public final class ConnectionOptions implements FastOptions {
         return Endpoint.parseList(reach(environment).endpoints());
     }
 
-    /** Where the cluster is and how it is approached. */
+    /** Returns the resolved endpoints and credentials. */
     public Reach reach(Map<String, String> environment) {
         Reach known = reach;
         if (known == null) {
@@ -79,7 +79,7 @@ public final class ConnectionOptions implements FastOptions {
         return namespace != null ? namespace : environment.getOrDefault("STORE_NAMESPACE", "");
     }
 
-    /** Takes the time limit from the environment, unless the command line has one. */
+    /** Takes the timeout from the environment, unless the command line sets one. */
     void inherit(Map<String, String> environment) {
         String given = environment.getOrDefault(TIMEOUT_VARIABLE, "").strip();
         if (timeout == null && !given.isEmpty()) {
@@ -92,7 +92,7 @@ public final class ConnectionOptions implements FastOptions {
         return timeoutMillis(USUAL_TIMEOUT_MILLIS);
     }
 
-    /** The time limit of a command that has one of its own if the user names none. */
+    /** Returns the timeout that the user set, or the command's own default. */
     public long timeoutMillis(long usual) {
         String said = timeout;
         if (said == null) {
@@ -105,13 +105,16 @@ public final class ConnectionOptions implements FastOptions {
         return millis;
     }
 
-    /** The time for each of several members that are asked in turn: the usual one, or its share of a longer time limit. */
+    /**
+     * Returns the timeout for each of several members that are queried in turn: the default, or the member's share of a
+     * longer overall timeout.
+     */
     public long timeoutMillisOfEach(int members, long usual) {
         long all = timeoutMillis(usual);
         return Math.min(all, Math.max(usual, all / Math.max(1, members)));
     }
 
-    /** Calls to some members, in the way that the cluster is approached. */
+    /** Creates a client for these members, with the configured credentials. */
     Calls calls(Context context, List<Endpoint> members, long millis) {
         Approach known = approach;
         if (known == null) {

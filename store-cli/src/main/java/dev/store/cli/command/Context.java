@@ -10,13 +10,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /**
- * What surrounds a command.
+ * The execution environment of a command: its variables, standard streams and terminal. This is not the saved
+ * connection profile that {@code store context} manages.
  *
- * @param environment the variables of the process
+ * @param environment the environment variables
  * @param in standard input
- * @param out standard output, buffered; flushed when the command ends, or after each event of a long one
+ * @param out standard output, buffered; flushed when the command finishes, and after each event of a streaming command
  * @param err standard error
- * @param terminal what is known of the screen
+ * @param terminal the properties of the terminal
  */
 public record Context(
         Map<String, String> environment, InputStream in, OutputStream out, PrintStream err, Terminal terminal) {
@@ -25,7 +26,7 @@ public record Context(
         out.write(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Writes a table to standard output, cut to the width of the terminal if that is one. */
+    /** Writes a table to standard output. On a terminal, the table is truncated to its width. */
     public void print(Table table) throws IOException {
         print(table.render(terminal.out() ? terminal.columns() : 0, true));
     }

@@ -3,14 +3,15 @@ package dev.store.cli.command;
 import dev.store.api.text.TimeText;
 import java.time.Duration;
 
-/** Lengths of time as users type them. */
+/** Parses durations in command-line arguments. */
 public final class Durations {
     private Durations() {}
 
     /**
-     * Milliseconds of a time such as {@code 500ms}, {@code 5s} or {@code 1h30m}. A number without a unit counts seconds.
+     * Parses a duration such as {@code 500ms}, {@code 5s} or {@code 1h30m} into milliseconds. A bare number means
+     * seconds.
      *
-     * @param name what is being read, for the message
+     * @param name the argument's name, for the error message
      */
     public static long parseMillis(String name, String text) {
         Duration duration = TimeText.parseSeconds(text);

@@ -2,34 +2,37 @@ package dev.store.cli.command;
 
 import dev.store.api.error.ErrorCode;
 
-/** What the command tells the shell; docs/reference/cli.md has the table for people. */
+/** The exit codes of the {@code store} command, which docs/reference/cli.md documents. */
 public final class ExitCode {
     public static final int OK = 0;
 
-    /** The answer is no: what was asked for does not exist, or the condition of a transaction does not hold. */
+    /** The requested item was not found, or a condition is false. */
     public static final int NO = 1;
 
-    /** The command line, or an argument in it, is wrong. */
+    /** The command line or one of its arguments is invalid. */
     public static final int USAGE = 2;
 
-    /** The cluster cannot do it now. Nothing was changed; the same command may succeed later. */
+    /** The cluster is unavailable. Nothing was changed, and the same command may succeed later. */
     public static final int UNAVAILABLE = 3;
 
-    /** It is not known whether the change took effect. */
+    /** It is unknown whether the write took effect. */
     public static final int UNKNOWN = 4;
 
-    /** The cluster's state does not allow it: it exists already, is compacted, would be unsafe. Nothing was changed. */
+    /**
+     * The request conflicts with the cluster's state: for example, the item exists, the revision is compacted, or the
+     * change is unsafe. Nothing was changed.
+     */
     public static final int CONFLICT = 5;
 
-    /** Something failed on this machine, or is a defect. */
+    /** A local failure or an internal error. */
     public static final int FAILED = 6;
 
-    /** The cluster does not know who asks, or does not let them do it. Nothing was changed. */
+    /** The caller is not authenticated or lacks a permission. Nothing was changed. */
     public static final int DENIED = 7;
 
     private ExitCode() {}
 
-    /** The exit code for an error. */
+    /** Returns the exit code for an error code. */
     public static int of(ErrorCode code) {
         return switch (code) {
             case KEY_NOT_FOUND,

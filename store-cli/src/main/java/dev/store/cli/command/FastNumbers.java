@@ -1,12 +1,12 @@
 package dev.store.cli.command;
 
-/** Tells numbers that surely can be read. */
+/** Recognizes numbers that can be parsed without an error. */
 public final class FastNumbers {
     private static final int DIGITS_MAX = 18;
 
     private FastNumbers() {}
 
-    /** Whether the text is 1 to 18 decimal digits. */
+    /** Returns whether the text consists of 1 to 18 decimal digits. */
     public static boolean isLong(String text) {
         if (text.isEmpty() || text.length() > DIGITS_MAX) {
             return false;

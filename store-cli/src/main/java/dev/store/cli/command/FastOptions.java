@@ -1,10 +1,10 @@
 package dev.store.cli.command;
 
 /**
- * Options that can be set without picocli; reading a command line with it costs more than the call itself.
+ * Options that can be parsed without picocli, which takes longer to start than the request itself.
  *
- * <p>Each method says whether it knew the option and could read its value. Where one did not, the whole command line
- * goes to picocli, which then is the one that judges it. So nothing here reports an error.
+ * <p>Each method returns whether it recognized the option and could parse its value. If not, picocli parses the whole
+ * command line and reports any error, so implementations never report errors.
  */
 public interface FastOptions {
     /** Sets an option that takes no value. */
@@ -17,12 +17,12 @@ public interface FastOptions {
         return false;
     }
 
-    /** Sets a parameter; the first has index 0. */
+    /** Sets a positional parameter. The first has index 0. */
     default boolean parameter(int index, String value) {
         return false;
     }
 
-    /** Whether every parameter that must be there is. */
+    /** Returns whether all required parameters are set. */
     default boolean complete() {
         return true;
     }

@@ -1,9 +1,9 @@
 package dev.store.cli.command;
 
-/** How a result is printed. The names are what users type. */
+/** The output formats. The constant names are the values of {@code --output}. */
 public enum Format {
-    /** For people. */
+    /** Human-readable text. */
     text,
-    /** For programs: one JSON document on one line; for watches, one for each event. */
+    /** One JSON document on one line. Watches print one document per event. */
     json
 }

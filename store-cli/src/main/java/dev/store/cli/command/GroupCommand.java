@@ -6,7 +6,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** A command that only holds others: alone it shows its help and fails. */
+/** Base class of command groups. Without a subcommand, a group prints its help and exits with a usage error. */
 public abstract class GroupCommand implements Callable<Integer> {
     @Mixin
     final HelpOption help = new HelpOption();

@@ -6,13 +6,13 @@ import dev.store.api.tls.TlsTrouble;
 import dev.store.cli.print.Json;
 import java.io.IOException;
 
-/** Runs a command and tells what went wrong: on standard error, with what to do next, and by the exit code. */
+/** Runs a command and converts its exceptions into an error message, a hint and an exit code. */
 public final class Guard {
     private Guard() {}
 
-    /** What a command does. */
+    /** The body of a command. */
     public interface Action {
-        /** Does it and returns the exit code. */
+        /** Runs the command and returns its exit code. */
         public int run() throws IOException;
     }
 
@@ -40,7 +40,7 @@ public final class Guard {
         return code;
     }
 
-    /** Whether the reader has seen enough, as in {@code store range | head}: no failure worth a word. */
+    /** Returns whether the reader closed the pipe, as in {@code store range | head}. That is not an error. */
     private static boolean isBrokenPipe(IOException e) {
         return String.valueOf(e.getMessage()).contains("Broken pipe");
     }
@@ -75,42 +75,44 @@ public final class Guard {
 
     private static String hint(StoreException e) {
         if (e.details().containsKey(TlsTrouble.DETAIL)) {
-            return "--ca names the file with the authority of the cluster, --server-name the name that its certificates have,"
-                    + " --cert and --key yours.";
+            return "Check --ca (the cluster's CA file), --server-name (the name in its certificates), and"
+                    + " --cert and --key (your client certificate).";
         }
         ErrorCode code = e.code();
         return switch (code) {
             case UNREACHABLE ->
-                "Start a cluster on this machine with `store cluster start`, or name the members of yours with"
+                "Start a local cluster with `store cluster start`, or specify your members with"
                         + " --endpoints or STORE_ENDPOINTS.";
             case OVERLOADED ->
-                "Nothing was changed. The member has as much to do as it takes: try again in a while, or another member with"
-                        + " --endpoints.";
+                "Nothing was changed. The member is overloaded: retry later, or choose another member"
+                        + " with --endpoints.";
             case NO_LEADER, NOT_READY, REVISION_NOT_REACHED ->
-                "Nothing was changed. `store status` shows the members; a majority of them must run.";
+                "Nothing was changed. Check the members with `store status`; a majority of them must be"
+                        + " running.";
             case NO_SPACE -> "Enlarge the disks, or delete keys and then run `store compact REVISION --physical`.";
-            case MEMBERSHIP_BUSY, LEARNER_NOT_READY -> "Nothing was changed. Try again in a while.";
+            case MEMBERSHIP_BUSY, LEARNER_NOT_READY -> "Nothing was changed. Retry later.";
             case DEADLINE_EXCEEDED, CONNECTION_LOST ->
-                "`store status` shows which members answer; --timeout gives them more time.";
+                "Check the members with `store status`, or increase --timeout.";
             case OUTCOME_UNKNOWN, STALE_OPERATION, INTERNAL ->
-                "It is not known whether the change took effect: look before you repeat it.";
+                "The write may or may not have taken effect. Check before you retry.";
             case COMPACTED -> {
                 String revision = e.details().get("compact_revision");
                 yield revision == null
-                        ? "Older revisions are forgotten; read the current one and go on from there."
-                        : "Revisions below " + revision + " are forgotten; use " + revision + " or a later one.";
+                        ? "Older revisions have been compacted; read the current revision and continue"
+                                + " from there."
+                        : "Revisions below " + revision + " have been compacted; use " + revision + " or a later one.";
             }
             case FUTURE_REVISION -> {
                 String revision = e.details().get("current_revision");
                 yield revision == null ? "" : "The current revision is " + revision + ".";
             }
             case UNAUTHENTICATED ->
-                "Log in with `store login USER`, or prove who you are with --token or --cert and --key.";
+                "Log in with `store login USER`, or authenticate with --token, or with --cert and --key.";
             case PERMISSION_DENIED ->
-                "`store whoami` shows who you are and what you may do, `store login USER` makes you somebody else.";
+                "`store whoami` shows your identity and permissions. To switch users, run `store login USER`.";
             case LAST_ADMINISTRATOR ->
-                "First give the role administrator to a user with a password: `store user grant`.";
-            case RESULT_TOO_LARGE -> "Ask for less, as with --limit or a longer prefix.";
+                "First assign the role administrator to a user with a password, using `store user grant`.";
+            case RESULT_TOO_LARGE -> "Request less data, for example with --limit or a longer prefix.";
             default -> "";
         };
     }

@@ -11,23 +11,23 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** What users give in arguments, files and standard input. */
+/** Reads user input from arguments, files and standard input, with size limits. */
 public final class Input {
     private static final int TOKEN_FILE_BYTES_MAX = 1024 * 1024;
 
     private Input() {}
 
-    /** An argument as bytes. */
+    /** Encodes an argument as UTF-8. */
     public static ByteString bytes(String argument) {
         return ByteString.copyFromUtf8(argument);
     }
 
-    /** All of standard input. */
+    /** Reads all of standard input. */
     public static ByteString standardInput(Context context, int bytesMax) throws IOException {
         return limited(context.in(), "standard input", bytesMax);
     }
 
-    /** All of a file; {@code -} is standard input. */
+    /** Reads a whole file. The path {@code -} means standard input. */
     public static ByteString file(Context context, String path, int bytesMax) throws IOException {
         if (path.equals("-")) {
             return standardInput(context, bytesMax);
@@ -39,7 +39,7 @@ public final class Input {
         }
     }
 
-    /** A file as text without its byte-order mark; an error names the place of what is not UTF-8. */
+    /** Reads a UTF-8 file and removes its byte-order mark. An error gives the position of the invalid bytes. */
     public static String text(Context context, String path, int bytesMax) throws IOException {
         ByteString bytes = file(context, path, bytesMax);
         try {

@@ -3,20 +3,20 @@ package dev.store.cli.command;
 import dev.store.api.text.ListText;
 import java.util.List;
 
-/** Lists as users type them: an option several times, several items with commas between, or both. */
+/** Parses list options, which may be repeated, comma-separated, or both. */
 public final class Items {
     private Items() {}
 
     /**
-     * The items that were typed.
+     * Returns the items of all occurrences of an option.
      *
-     * @param name what is being read, for the message
+     * @param name the option's name, for the error message
      */
     public static List<String> parse(String name, List<String> typed) {
         List<String> items = ListText.texts(String.join(",", typed));
         if (items.isEmpty() && !typed.isEmpty()) {
-            // As --tag "$UNSET" makes it: what was to be narrowed down must not become everything.
-            throw new IllegalArgumentException(name + ": empty (expected: one item or more, or no " + name + ")");
+            // For example, --tag "$UNSET". An empty filter must not silently match everything.
+            throw new IllegalArgumentException(name + ": empty (expected: at least one item, or no " + name + ")");
         }
         return items;
     }

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** Warns before the user's own certificate expires: in its last two weeks, and once a day. */
+/** Warns once a day during the last two weeks before the user's client certificate expires. */
 final class LastDays {
     private static final Duration WARNED_BEFORE = Duration.ofDays(14);
     private static final Duration BETWEEN_WARNINGS = Duration.ofDays(1);
@@ -23,11 +23,14 @@ final class LastDays {
         if (left.compareTo(WARNED_BEFORE) < 0 && isDue(beside.folder())) {
             context.err()
                     .println("store: your certificate " + path + " expires in " + left.toDays()
-                            + " days; `store cert renew` renews those of `store cert`");
+                            + " days; if `store cert` issued it, run `store cert renew`");
         }
     }
 
-    /** Whether the last warning was a day ago. Where that cannot be kept in mind, none is better than one each time. */
+    /**
+     * Returns whether the last warning is at least a day old. If the time cannot be saved, returns false, because no
+     * warning is better than one on every command.
+     */
     private static boolean isDue(@Nullable Path folder) {
         if (folder == null) {
             return false;

@@ -7,9 +7,9 @@ import java.io.IOException;
 import java.util.function.Consumer;
 
 /**
- * What a command lists: a table, or one JSON document with the rows in an array.
+ * Prints a list of rows as a table, or as one JSON document with the rows in an array.
  *
- * @param <R> what a row shows
+ * @param <R> the row type
  */
 public final class Listing<R> {
     private final Context context;
@@ -20,8 +20,10 @@ public final class Listing<R> {
     private boolean empty = true;
 
     /**
-     * @param inJson whether the document is wanted, not the table
-     * @param rows name of the array in the document
+     * Creates an empty listing.
+     *
+     * @param inJson whether to print JSON instead of a table
+     * @param rows the name of the array in the JSON document
      */
     public Listing(Context context, boolean inJson, String rows, Columns<R> columns) {
         this.context = context;
@@ -31,7 +33,7 @@ public final class Listing<R> {
         this.json = new Json().object().array(rows);
     }
 
-    /** Adds rows, such as those of a page. */
+    /** Adds rows, for example one page of a response. */
     public void add(Iterable<? extends R> rows) {
         for (R row : rows) {
             empty = false;
@@ -49,18 +51,18 @@ public final class Listing<R> {
     }
 
     /**
-     * Prints what was added.
+     * Prints the rows.
      *
-     * @param ifNone said on standard error in place of an empty table
+     * @param ifNone the message to print to standard error instead of an empty table
      */
     public int print(String ifNone) throws IOException {
         return print(ifNone, document -> {});
     }
 
     /**
-     * Prints what was added.
+     * Prints the rows.
      *
-     * @param rest writes what the document has beside the rows
+     * @param rest writes the other fields of the JSON document
      */
     public int print(String ifNone, Consumer<Json> rest) throws IOException {
         if (inJson) {

@@ -1,6 +1,6 @@
 package dev.store.cli.command;
 
-/** Something on this machine stands in the way. */
+/** An error that the CLI itself detects, with a hint and an exit code. */
 public final class LocalFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -9,9 +9,11 @@ public final class LocalFailure extends RuntimeException {
     private final int exitCode;
 
     /**
-     * @param reason a code for programs
-     * @param message what is wrong, naming it
-     * @param hint what to do next; empty if nothing comes to mind
+     * Creates an error.
+     *
+     * @param reason the error code in JSON output
+     * @param message what went wrong
+     * @param hint what to do next; may be empty
      */
     public LocalFailure(String reason, String message, String hint, int exitCode) {
         super(message, null, false, false);

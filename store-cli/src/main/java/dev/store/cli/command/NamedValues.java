@@ -10,8 +10,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Reads options of {@code NAME=VALUE}, also several in one with commas between, as other tools take them. A comma that no
- * {@code NAME=} follows belongs to the value.
+ * Parses {@code NAME=VALUE} options. As in other tools, one argument may hold several comma-separated pairs. A comma
+ * that is not followed by {@code NAME=} is part of the value.
  */
 public final class NamedValues implements IParameterConsumer {
     private static final Pattern NEXT = Pattern.compile(",(?=\\s*[\\w./-]+\\s*=)");

@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** A command that asks no member: it works with files of the user. */
+/** Base class of the commands that work on local files and do not contact the cluster. */
 public abstract class OfflineCommand implements Callable<Integer> {
     public final Context context;
 
@@ -14,7 +14,7 @@ public abstract class OfflineCommand implements Callable<Integer> {
             paramLabel = "FORMAT",
             defaultValue = "text",
             order = 103,
-            description = "Print ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
+            description = "Output format: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
     Format output = Format.text;
 
     @Mixin
@@ -29,7 +29,7 @@ public abstract class OfflineCommand implements Callable<Integer> {
         return Guard.run(context, json(), this::run);
     }
 
-    /** Does what the command is for, and returns its exit code. */
+    /** Runs the command and returns its exit code. */
     protected abstract int run() throws IOException;
 
     public final boolean json() {

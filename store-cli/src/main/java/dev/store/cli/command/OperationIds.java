@@ -7,11 +7,11 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 
-/** Names the one mutation of a command, so that it is applied once however often it is sent. */
+/** Generates the operation id that makes a command's write idempotent. */
 public final class OperationIds {
     private OperationIds() {}
 
-    /** The first operation of a client that no one else is. */
+    /** Returns the first operation id of a new, random client id. */
     public static OperationId next() {
         return OperationId.newBuilder()
                 .setClientId(random())
@@ -20,10 +20,10 @@ public final class OperationIds {
                 .build();
     }
 
-    /** A random number other than 0. Two commands with the same one would get each other's answers. */
+    /** Returns a non-zero random number. Two commands with the same client id would receive each other's results. */
     private static long random() {
         long number = 0;
-        // SecureRandom reads the same device, but loading its providers takes a command as long as its call.
+        // SecureRandom reads the same device, but loading its providers takes as long as the request itself.
         try (InputStream device = new FileInputStream("/dev/urandom")) {
             byte[] bytes = device.readNBytes(Long.BYTES);
             if (bytes.length == Long.BYTES) {

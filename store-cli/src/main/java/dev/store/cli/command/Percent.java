@@ -3,7 +3,7 @@ package dev.store.cli.command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads {@code 10} and {@code 10%}. */
+/** Parses a percentage, written as {@code 10} or {@code 10%}. */
 public final class Percent implements ITypeConverter<Integer> {
     @Override
     public Integer convert(String typed) {

@@ -15,8 +15,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the cluster is and how it is approached: as the command line says, else variables, else a context. A context was made for
- * its own members, so where others are named it counts only if it is named too: no token goes where it does not belong.
+ * The resolved connection settings: endpoints, TLS files and token. Options take precedence over environment variables,
+ * and variables over the context.
+ *
+ * <p>If the user specifies members that are not in the current context, that context is ignored unless it is selected
+ * explicitly. This prevents its token from being sent to another cluster.
  */
 public final class Reach {
     private static final String ENDPOINTS_DEFAULT = "127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420";
@@ -37,8 +40,7 @@ public final class Reach {
     static Reach of(@Nullable String endpoints, SecurityOptions options, Map<String, String> environment) {
         String explicit = endpoints != null ? endpoints : environment.get("STORE_ENDPOINTS");
         if (explicit != null && explicit.isBlank()) {
-            // As STORE_ENDPOINTS=${UNSET} makes it: what was meant for another cluster must not go to the one on this
-            // machine.
+            // For example, STORE_ENDPOINTS=${UNSET}. A request for another cluster must not go to the local one.
             throw new IllegalArgumentException((endpoints != null ? "--endpoints" : "STORE_ENDPOINTS")
                     + ": set but empty (expected: HOST:PORT,…, or not set at all)");
         }
@@ -55,10 +57,10 @@ public final class Reach {
         Reach reach = new Reach(file, used, explicit != null ? explicit : its.isEmpty() ? ENDPOINTS_DEFAULT : its);
         reach.set("STORE_CA", options.ca, environment, reach.file(cluster, KnownCluster.CA));
         boolean ownCert = reach.set("STORE_CERT", options.cert, environment, reach.file(cluster, KnownCluster.CERT));
-        // The key of another certificate is none.
+        // The context's key does not match an explicitly given certificate.
         reach.set("STORE_KEY", options.key, environment, ownCert ? "" : reach.file(cluster, KnownCluster.KEY));
         reach.set("STORE_SERVER_NAME", options.serverName, environment, cluster.get(KnownCluster.SERVER_NAME));
-        // Who comes with a certificate of their own does not want to be who logged in.
+        // An explicitly given certificate replaces the identity of the context's token.
         reach.set(TOKEN, options.token, environment, ownCert ? "" : reach.file(cluster, KnownCluster.TOKEN));
         return reach;
     }
@@ -72,7 +74,7 @@ public final class Reach {
         return members.containsAll(Endpoint.parseList(explicit));
     }
 
-    /** Whether it was said explicitly. */
+    /** Resolves one setting, and returns whether an option or variable set it. */
     private boolean set(String variable, @Nullable String option, Map<String, String> environment, String known) {
         String explicit = option != null ? option : environment.get(variable);
         String value = explicit != null ? explicit : known;
@@ -82,7 +84,7 @@ public final class Reach {
         return explicit != null && !explicit.isEmpty();
     }
 
-    /** A file that a context names lies beside the file of contexts, unless its path says otherwise. */
+    /** Resolves a file name from a context. Relative paths are relative to the directory of the contexts file. */
     private String file(KnownCluster cluster, String field) {
         String value = cluster.get(field);
         boolean token = field.equals(KnownCluster.TOKEN);
@@ -95,31 +97,31 @@ public final class Reach {
                 + (folder == null ? path : folder.resolve(path).toString());
     }
 
-    /** The path of a file as it holds in any folder. */
+    /** Makes a path absolute. An empty string and {@code system} are returned unchanged. */
     public static String absolute(String file) {
         return file.isEmpty() || file.equals(SYSTEM)
                 ? file
                 : Path.of(file).toAbsolutePath().normalize().toString();
     }
 
-    /** Name of the context that counts; empty if none does. */
+    /** Returns the name of the context in use, or an empty string if there is none. */
     public String context() {
         return context;
     }
 
-    /** {@code HOST:PORT,…}. */
+    /** Returns the endpoints as {@code HOST:PORT,…}. */
     public String endpoints() {
         return endpoints;
     }
 
-    /** The same as variables that the Java client takes. */
+    /** Returns the settings as the environment variables that the Java client reads. */
     public Map<String, String> variables() {
         Map<String, String> variables = new LinkedHashMap<>(security);
         variables.put("STORE_ENDPOINTS", endpoints);
         return variables;
     }
 
-    /** The same for the connection of short commands. */
+    /** Loads the TLS files and the token for the minimal client that short commands use. */
     Approach approach(Context around) {
         if (security.isEmpty()) {
             return Approach.PLAIN;

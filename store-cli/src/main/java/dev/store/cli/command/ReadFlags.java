@@ -4,22 +4,22 @@ import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import picocli.CommandLine.Option;
 
-/** How fresh a read must be. */
+/** The consistency options of a read that is linearizable by default. */
 public final class ReadFlags implements FastOptions {
     @Option(
             names = "--serializable",
             order = 20,
-            description = "Answer from what the asked member has: faster, served without a leader, maybe behind.")
+            description = "Read the contacted member's local state. This is faster and needs no leader, but may be stale.")
     boolean serializable;
 
     @Option(
             names = "--at-least-revision",
             paramLabel = "REVISION",
             order = 21,
-            description = "Let the member wait until it has applied this revision.")
+            description = "Wait until the member has applied this revision.")
     long atLeastRevision;
 
-    /** The options as the cluster takes them. */
+    /** Returns the options for the request. */
     public ReadOptions options() {
         return ReadOptions.newBuilder()
                 .setConsistency(

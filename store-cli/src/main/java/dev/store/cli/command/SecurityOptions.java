@@ -3,15 +3,15 @@ package dev.store.cli.command;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Options that say how connections are secured, and who asks. What they leave out may be known from a context. */
+/** The TLS and authentication options. The context supplies the values that they omit. */
 public final class SecurityOptions implements FastOptions {
     @Option(
             names = "--context",
             paramLabel = "NAME",
             order = 104,
             description =
-                    "Talk to the cluster that has this name; see `store context`. Default: $STORE_CONTEXT, else the"
-                            + " current one.")
+                    "Context (saved connection profile) to use; see `store context`. Default:"
+                            + " $STORE_CONTEXT, else the current context.")
     @Nullable
     String context;
 
@@ -19,12 +19,12 @@ public final class SecurityOptions implements FastOptions {
             names = "--ca",
             paramLabel = "FILE",
             order = 105,
-            description = "Use TLS, and trust the authorities in this PEM file; `system` for those that Java trusts."
-                    + " Default: $STORE_CA.")
+            description = "Use TLS, and trust the CAs in this PEM file; `system` selects Java's trust store. Default:"
+                    + " $STORE_CA.")
     @Nullable
     String ca;
 
-    @Option(names = "--cert", paramLabel = "FILE", order = 106, description = "Your certificate. Default: $STORE_CERT.")
+    @Option(names = "--cert", paramLabel = "FILE", order = 106, description = "Client certificate. Default: $STORE_CERT.")
     @Nullable
     String cert;
 
@@ -32,7 +32,7 @@ public final class SecurityOptions implements FastOptions {
             names = "--key",
             paramLabel = "FILE",
             order = 107,
-            description = "The key of your certificate. Default: $STORE_KEY, else the file of the certificate.")
+            description = "Private key of the client certificate. Default: $STORE_KEY, else the certificate file.")
     @Nullable
     String key;
 
@@ -41,7 +41,8 @@ public final class SecurityOptions implements FastOptions {
             paramLabel = "NAME",
             order = 108,
             description =
-                    "Name that the certificates of members have. Default: $STORE_SERVER_NAME, else the host asked.")
+                    "Name to expect in the members' certificates. Default: $STORE_SERVER_NAME, else the"
+                            + " endpoint's host.")
     @Nullable
     String serverName;
 
@@ -50,7 +51,8 @@ public final class SecurityOptions implements FastOptions {
             paramLabel = "TOKEN|@FILE",
             order = 109,
             description =
-                    "Proves who asks. Others on this machine see arguments, but not files. Default: $STORE_TOKEN.")
+                    "Authentication token. Prefer @FILE, because other local users can see arguments."
+                            + " Default: $STORE_TOKEN.")
     @Nullable
     String token;
 

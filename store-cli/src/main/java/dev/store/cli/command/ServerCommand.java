@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Only what {@code store --help} and completion show: bin/store gives this command to the server. */
+/** A placeholder that lists {@code store server} in the help and in completion. bin/store runs the real command. */
 @Command(name = "server", header = "Run a node. See: store server --help")
 public class ServerCommand implements Callable<Integer> {
     @Parameters(arity = "0..*", hidden = true)
@@ -22,7 +22,7 @@ public class ServerCommand implements Callable<Integer> {
         return Guard.run(context, false, () -> {
             throw new LocalFailure(
                     "LOCAL_FAILURE",
-                    "this is a part of the server, which this program cannot start",
+                    "this command is part of the server, which the client cannot start",
                     "Run it through bin/store.",
                     ExitCode.FAILED);
         });

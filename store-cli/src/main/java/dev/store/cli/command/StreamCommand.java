@@ -8,8 +8,8 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 
 /**
- * A command that goes on until it is told to end. It uses the Java client, which finds its way back to the cluster by
- * itself; that costs half a second at the start, once.
+ * Base class of the long-running commands, such as watches and locks. They use the full Java client, which reconnects
+ * automatically but adds half a second to the start.
  */
 public abstract class StreamCommand implements Callable<Integer> {
     private static final Duration CLIENT_TIMEOUT_MAX = Duration.ofMinutes(5);
@@ -51,6 +51,6 @@ public abstract class StreamCommand implements Callable<Integer> {
         return a.compareTo(b) <= 0 ? a : b;
     }
 
-    /** Does what the command is for, and returns its exit code. */
+    /** Runs the command and returns its exit code. */
     protected abstract int run(StoreClient client) throws IOException;
 }

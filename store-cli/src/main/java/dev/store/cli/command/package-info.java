@@ -1,4 +1,4 @@
-/** What commands are made of: connections, options that several take, errors with their exit codes. */
+/** The framework that all commands share: base classes, common options, error reporting and exit codes. */
 @NullMarked
 package dev.store.cli.command;
 

@@ -5,11 +5,11 @@ import dev.store.cli.command.GroupCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code store config …}: what changes entries. */
+/** The {@code store config} command group: publish, read, compare, roll back and watch configuration. */
 @Command(
         name = "config",
-        header = "Publish, read, compare, roll back and follow configuration.",
-        description = "An entry is named GROUP/NAME; each of its versions has a number, from 1.",
+        header = "Publish, read, compare, roll back and watch configuration.",
+        description = "A configuration entry is named GROUP/NAME. Its versions are numbered from 1.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
@@ -26,7 +26,7 @@ public final class ConfigCommands extends GroupCommand {
         super(context);
     }
 
-    /** All of {@code store config}. */
+    /** Builds {@code store config} with its subcommands. */
     public static CommandLine tree(Context context) {
         return new CommandLine(new ConfigCommands(context))
                 .addSubcommand(new ConfigPublish(context))

@@ -17,19 +17,20 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store config delete} command: delete entries atomically. */
 @Command(
         name = "delete",
-        header = "Delete entries, all at one revision.",
-        description = "Their versions stay readable by number, and an entry published again goes on counting.")
+        header = "Delete entries atomically.",
+        description = "Old versions remain readable by number. If you publish the entry again, its version numbers continue.")
 final class ConfigDelete extends CallCommand {
-    @Parameters(index = "0..*", arity = "1..*", paramLabel = "ENTRY", description = "GROUP/NAME.")
+    @Parameters(index = "0..*", arity = "1..*", paramLabel = "ENTRY", description = "Entry name, as GROUP/NAME.")
     List<String> entries = List.of();
 
     @Option(
             names = "--expect",
             paramLabel = "VERSION",
             order = 1,
-            description = "Only if this is the newest version; with one entry.")
+            description = "Delete only if this is the newest version. Requires a single entry.")
     @Nullable
     Long expect;
 

@@ -15,18 +15,19 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store config diff} command: compare two versions of an entry. */
 @Command(
         name = "diff",
         header = "Compare two versions of an entry.",
         footer = {
             "",
             "Examples:",
-            "  store config diff pay/limits.yaml           the newest with the one before",
-            "  store config diff pay/limits.yaml 3         3 with the newest",
+            "  store config diff pay/limits.yaml           the newest version and the previous one",
+            "  store config diff pay/limits.yaml 3         version 3 and the newest",
             "  store config diff pay/limits.yaml 3 5"
         })
 final class ConfigDiff extends CallCommand {
-    @Parameters(index = "0", paramLabel = "ENTRY", description = "GROUP/NAME.")
+    @Parameters(index = "0", paramLabel = "ENTRY", description = "Entry name, as GROUP/NAME.")
     String entry = "";
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "FROM", description = "The older version.")
@@ -40,7 +41,7 @@ final class ConfigDiff extends CallCommand {
             paramLabel = "N",
             order = 1,
             defaultValue = "3",
-            description = "Lines around each change. Default: ${DEFAULT-VALUE}.")
+            description = "Number of context lines. Default: ${DEFAULT-VALUE}.")
     int lines = 3;
 
     @Mixin

@@ -13,7 +13,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Content of an entry and what is said about it. */
+/** The options that give the content and metadata of a new version. */
 final class ConfigDraftOptions {
     @Option(
             names = {"-f", "--file"},
@@ -28,8 +28,9 @@ final class ConfigDraftOptions {
             paramLabel = "TYPE",
             order = 2,
             description = {
-                "text, json, yaml, properties, toml or xml. Default: that of the newest version, else what the",
-                "file's name says, else text."
+                "Format: text, json, yaml, properties, toml or xml. Default: the format of the newest"
+                        + " version, else",
+                "the one that the file extension implies, else text."
             })
     @Nullable
     String type;
@@ -39,10 +40,10 @@ final class ConfigDraftOptions {
             parameterConsumer = NamedValues.class,
             paramLabel = "NAME=VALUE",
             order = 3,
-            description = "A label; may be repeated. Replaces the labels that were there.")
+            description = "Label; may be repeated. Replaces all existing labels.")
     Map<String, String> labels = new LinkedHashMap<>();
 
-    @Option(names = "--description", paramLabel = "TEXT", order = 4, description = "What the entry is for.")
+    @Option(names = "--description", paramLabel = "TEXT", order = 4, description = "Description of the entry.")
     @Nullable
     String description;
 
@@ -50,18 +51,18 @@ final class ConfigDraftOptions {
             names = "--expect",
             paramLabel = "VERSION",
             order = 5,
-            description = "Only if this is the newest version; 0 if the entry must not exist.")
+            description = "Publish only if this is the newest version; 0 means that the entry must not exist.")
     @Nullable
     Long expect;
 
-    /** The entry with its content, from the argument, the file or standard input. */
+    /** Builds the draft, with the content from the argument, the file or standard input. */
     ConfigDraft draft(Context context, String entry, @Nullable String content) throws IOException {
         if (content != null && file != null) {
             throw new IllegalArgumentException("CONTENT and --file (expected: one of them)");
         }
         if (content == null && file == null) {
             throw new IllegalArgumentException(
-                    "content: none (expected: CONTENT, --file FILE, or - for standard input)");
+                    "content: missing (expected: CONTENT, --file FILE, or - for standard input)");
         }
         String from = file != null ? file : "-".equals(content) ? "-" : null;
         ByteString bytes = from == null
@@ -81,7 +82,7 @@ final class ConfigDraftOptions {
         }
         draft.setType(type != null ? ConfigText.type(type) : guess != null ? guess : ConfigType.CONFIG_TYPE_TEXT);
         draft.putAllLabels(labels).setDescription(description == null ? "" : description);
-        // Whoever says nothing of one of these means it to stay.
+        // Metadata that the user does not specify keeps its current value.
         draft.setKeepMetadata(type == null && labels.isEmpty() && description == null)
                 .setKeepType(type == null)
                 .setKeepLabels(labels.isEmpty())

@@ -17,22 +17,24 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store config export} command: export entries to a directory: one file per entry, and a manifest. */
 @Command(
         name = "export",
-        header = "Write entries into a folder: one file each, and a manifest.",
+        header = "Export entries to a directory: one file per entry, and a manifest.",
         description = {
-            "GROUP/NAME becomes GROUP/NAME.EXT with the extension of its type, unless the name has it already.",
-            "manifest.json holds type, labels and description. All of it is the state of one revision."
+            "GROUP/NAME is written to GROUP/NAME.EXT. The extension of its type is added unless the name"
+                    + " already has it.",
+            "manifest.json holds the types, labels and descriptions. All entries are read at the same revision."
         },
         footer = {"", "Examples:", "  store config export backup", "  store config export pay-only --group pay"})
 final class ConfigExport extends CallCommand {
-    @Parameters(index = "0", paramLabel = "FOLDER", description = "New or empty, unless --overwrite.")
+    @Parameters(index = "0", paramLabel = "DIR", description = "Target directory. It must be new or empty, unless you pass --overwrite.")
     String folder = "";
 
-    @Option(names = "--group", paramLabel = "GROUP", order = 1, description = "Only this group.")
+    @Option(names = "--group", paramLabel = "GROUP", order = 1, description = "Export only this group.")
     String group = "";
 
-    @Option(names = "--overwrite", order = 2, description = "Replace what an earlier export wrote there.")
+    @Option(names = "--overwrite", order = 2, description = "Overwrite an earlier export in the directory.")
     boolean overwrite;
 
     ConfigExport(Context context) {
@@ -56,7 +58,7 @@ final class ConfigExport extends CallCommand {
                 request.setAfter(entry.getKey());
                 count++;
             }
-            // The pages that follow show the state that the first one showed.
+            // Read all later pages at the revision of the first page.
             request.setRevision(page.getHeader().getRevision());
             more = page.getMore();
         }
@@ -73,7 +75,7 @@ final class ConfigExport extends CallCommand {
         return ExitCode.OK;
     }
 
-    /** Members of an earlier build list entries without their contents. */
+    /** Fetches the content if it is missing. Members of an earlier version list entries without it. */
     private ConfigEntry whole(Calls calls, ConfigEntry entry) throws IOException {
         return entry.getContent().size() == entry.getSizeBytes()
                 ? entry

@@ -23,7 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Entries as files: {@code GROUP/NAME.EXT}, with a manifest that says what a file cannot. */
+/** An export directory, which holds each entry as {@code GROUP/NAME.EXT} and the metadata in a manifest. */
 final class ConfigFolder {
     private final Path folder;
     private final ConfigManifest manifest;
@@ -31,7 +31,7 @@ final class ConfigFolder {
     private final Set<String> files = new HashSet<>();
     private final List<String> leftOut = new ArrayList<>();
     private final List<String> added = new ArrayList<>();
-    /** Entries of the export that is overwritten. */
+    /** The manifest entries of the export that is being overwritten. */
     private List<JsonObject> earlier = List.of();
 
     ConfigFolder(Path folder) {
@@ -39,15 +39,15 @@ final class ConfigFolder {
         this.manifest = new ConfigManifest(folder);
     }
 
-    /** Makes the folder; refuses one that holds something, unless it may be overwritten. */
+    /** Creates the directory. Fails if it is not empty and may not be overwritten. */
     void prepare(boolean overwrite) throws IOException {
         if (Files.exists(folder) && !overwrite) {
             try (Stream<Path> present = Files.list(folder)) {
                 if (present.findAny().isPresent()) {
                     throw new LocalFailure(
                             "LOCAL_FAILURE",
-                            "folder: " + folder + " is not empty (expected: a new or empty one)",
-                            "Use --overwrite to replace what an export wrote there.",
+                            "directory: " + folder + " is not empty (expected: a new or empty one)",
+                            "Use --overwrite to replace an earlier export.",
                             ExitCode.CONFLICT);
                 }
             }
@@ -65,7 +65,8 @@ final class ConfigFolder {
         files.add(file);
         String alike = names.earlierInAnotherCase(file);
         if (alike != null) {
-            // Else it would be written into, keep its name, and go in the end as that of a deleted entry.
+            // On a case-insensitive file system the old file would be reused under its old name, and later be removed
+            // as the file of a deleted entry.
             Files.deleteIfExists(within(alike));
             files.add(alike);
         }
@@ -75,20 +76,23 @@ final class ConfigFolder {
         manifest.add(file, entry);
     }
 
-    /** Names hold no separators and do not begin with a dot, but they come from elsewhere. */
+    /**
+     * Resolves a file name and rejects path traversal. Valid names have no separators or leading dot, but they come
+     * from the server or a manifest.
+     */
     private Path within(String file) {
         Path target = folder.resolve(file).normalize();
         if (!target.startsWith(folder.normalize())) {
-            throw new LocalFailure("LOCAL_FAILURE", "entry: " + file + " leads out of the folder", "", ExitCode.FAILED);
+            throw new LocalFailure("LOCAL_FAILURE", "entry: " + file + " is outside the directory", "", ExitCode.FAILED);
         }
         return target;
     }
 
     /**
-     * Removes the files of entries that an earlier export wrote and that are no more, for they would come back with the next
-     * import; then writes the manifest, last of all.
+     * Removes the files of deleted entries, which the next import would otherwise restore, and then writes the
+     * manifest.
      *
-     * @param group the group that was exported; what the folder has of others stays. Empty means all
+     * @param group the exported group, or empty for all; the files of other groups are kept
      */
     void finish(String group) throws IOException {
         for (JsonObject entry : earlier) {
@@ -113,15 +117,15 @@ final class ConfigFolder {
             });
             return entries;
         } catch (IllegalArgumentException | JsonParseException e) {
-            // Not written by an export, so nothing is known of what it stood for.
+            // An export did not write this manifest, so it identifies no earlier files.
             return List.of();
         }
     }
 
-    /** All entries, in the order of their names. */
+    /** Reads all entries, ordered by name. */
     List<ConfigDraft> read() throws IOException {
         if (!Files.isDirectory(folder)) {
-            throw new LocalFailure("LOCAL_FAILURE", "folder: " + folder + " does not exist", "", ExitCode.FAILED);
+            throw new LocalFailure("LOCAL_FAILURE", "directory: " + folder + " does not exist", "", ExitCode.FAILED);
         }
         Map<String, ConfigDraft> known = manifest.drafts();
         boolean described = manifest.exists();
@@ -139,18 +143,18 @@ final class ConfigFolder {
             drafts.add(draft.toBuilder().setContent(content(file)).build());
         }
         if (!known.isEmpty()) {
-            throw new IllegalArgumentException(ConfigManifest.NAME + ": names "
+            throw new IllegalArgumentException(ConfigManifest.NAME + ": lists "
                     + known.keySet().iterator().next() + " (expected: a file that exists)");
         }
         return drafts;
     }
 
-    /** What was passed over, as it lies elsewhere than entries do; after {@link #read}. */
+    /** Returns the files that {@link #read} skipped because they are not at GROUP/NAME. */
     List<String> leftOut() {
         return leftOut;
     }
 
-    /** Files that the manifest does not know, and which are entries all the same; after {@link #read}. */
+    /** Returns the files that {@link #read} accepted as entries although the manifest does not list them. */
     List<String> added() {
         return added;
     }
@@ -178,7 +182,7 @@ final class ConfigFolder {
 
     private void leaveOut(Path path) {
         String name = path.getFileName().toString();
-        // "..data" and its like are how Kubernetes mounts the files that are found beside them.
+        // Kubernetes creates "..data" and similar directories next to the files that it mounts.
         if (!name.startsWith("..") && !name.startsWith(".git")) {
             leftOut.add(path.toString());
         }
@@ -190,7 +194,7 @@ final class ConfigFolder {
         }
     }
 
-    /** An entry that the manifest does not know is named as its file is. */
+    /** Creates the draft for a file that the manifest does not list. The entry is named after the file. */
     private static ConfigDraft undescribed(String group, String file) {
         ConfigType type = ConfigText.typeOf(file);
         return ConfigDraft.newBuilder()
@@ -204,7 +208,7 @@ final class ConfigFolder {
             byte[] bytes = in.readNBytes(Limits.CONFIG_CONTENT_BYTES + 1);
             if (bytes.length > Limits.CONFIG_CONTENT_BYTES) {
                 throw new IllegalArgumentException(
-                        file + ": more than " + Limits.CONFIG_CONTENT_BYTES + " bytes (expected: at most that)");
+                        file + ": more than " + Limits.CONFIG_CONTENT_BYTES + " bytes (expected: at most that size)");
             }
             return ByteString.copyFrom(bytes);
         }

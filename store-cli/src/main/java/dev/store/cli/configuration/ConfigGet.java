@@ -15,6 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store config get} command: print the content of an entry. */
 @Command(
         name = "get",
         header = "Print the content of an entry.",
@@ -23,17 +24,17 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  store config get pay/limits.yaml",
             "  store config get pay/limits.yaml --version 3",
-            "  store config get pay/app.yaml --resolve            placeholders replaced",
+            "  store config get pay/app.yaml --resolve            with placeholders resolved",
             "  store config get pay/app.yaml --as i-1 --as-label zone=b"
         })
 final class ConfigGet extends CallCommand {
-    @Parameters(index = "0", paramLabel = "ENTRY", description = "GROUP/NAME.")
+    @Parameters(index = "0", paramLabel = "ENTRY", description = "Entry name, as GROUP/NAME.")
     String entry = "";
 
-    @Option(names = "--version", paramLabel = "N", order = 1, description = "This version. Default: the newest.")
+    @Option(names = "--version", paramLabel = "N", order = 1, description = "Version to print. Default: the newest.")
     long version;
 
-    @Option(names = "--resolve", order = 2, description = "Replace placeholders as in $${group/name:key}.")
+    @Option(names = "--resolve", order = 2, description = "Resolve placeholders such as $${group/name:key}.")
     boolean resolve;
 
     @Option(names = "--tree", order = 3, description = "Print structured content as JSON.")
@@ -82,7 +83,7 @@ final class ConfigGet extends CallCommand {
         if (tree && response.getEntry().getJson().isEmpty()) {
             throw new IllegalArgumentException("--tree: content of type "
                     + ConfigText.type(response.getEntry().getType())
-                    + " (expected: json, yaml of one document, toml or properties)");
+                    + " (expected: json, single-document yaml, toml or properties)");
         }
         var content = tree ? response.getEntry().getJson() : response.getEntry().getContent();
         if (!context.terminal().out()) {

@@ -7,9 +7,10 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "abort", header = "End the gray release; all instances see the newest version again.")
+/** The {@code store config gray abort} command: abort a canary release. */
+@Command(name = "abort", header = "Abort a canary release. All instances return to the newest stable version.")
 final class ConfigGrayAbort extends ConfigGrayChange {
-    @Parameters(index = "0", paramLabel = "ENTRY", description = "GROUP/NAME.")
+    @Parameters(index = "0", paramLabel = "ENTRY", description = "Entry name, as GROUP/NAME.")
     String entry = "";
 
     ConfigGrayAbort(Context context) {

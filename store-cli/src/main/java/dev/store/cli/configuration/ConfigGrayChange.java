@@ -12,7 +12,7 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** A command that begins, changes or ends a gray release. */
+/** Base class of the commands that start, change, promote or abort a canary release. */
 @Command
 abstract class ConfigGrayChange extends CallCommand {
     @Mixin

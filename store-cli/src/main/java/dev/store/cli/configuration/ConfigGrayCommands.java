@@ -5,10 +5,13 @@ import dev.store.cli.command.GroupCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code store config gray …}: a new version for a few first; and who runs what. */
+/**
+ * The {@code store config gray} command group: manage canary (gray) releases, which give a version to some instances
+ * first.
+ */
 @Command(
         name = "gray",
-        header = "Release a version to some instances first, then promote or abort it.",
+        header = "Manage canary (gray) releases, which give a version to some instances first.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
@@ -24,7 +27,7 @@ final class ConfigGrayCommands extends GroupCommand {
         super(context);
     }
 
-    /** All of {@code store config gray}. */
+    /** Builds {@code store config gray} with its subcommands. */
     static CommandLine tree(Context context) {
         return new CommandLine(new ConfigGrayCommands(context))
                 .addSubcommand(new ConfigGrayStart(context))

@@ -18,7 +18,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "list", header = "List the gray releases under way.")
+/** The {@code store config gray list} command: list the active canary releases. */
+@Command(name = "list", header = "List the active canary releases. The GRAY column is the canary version.")
 final class ConfigGrayList extends CallCommand {
     private static final Columns<ConfigGray> COLUMNS = new Columns<ConfigGray>()
             .field((json, gray) -> ConfigText.key(json, gray.getKey()))
@@ -30,7 +31,7 @@ final class ConfigGrayList extends CallCommand {
             .time("SINCE", "started_at_ms", ConfigGray::getStartedAtMs)
             .text("WHO", "author", ConfigGray::getAuthor);
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "GROUP", description = "Only this group.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "GROUP", description = "List only this group.")
     @Nullable
     String group;
 
@@ -52,7 +53,7 @@ final class ConfigGrayList extends CallCommand {
                                 .setGroup(group == null ? "" : group)
                                 .build())
                 .getGraysList());
-        return grays.print("no gray releases");
+        return grays.print("no canary releases");
     }
 
     private static String rule(ConfigGrayRule rule) {

@@ -14,19 +14,23 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store config gray promote} command: promote the canary version to all instances. */
 @Command(
         name = "promote",
-        header = "Make the gray version the newest one, for all.",
+        header = "Promote the canary version to all instances.",
         description = {
-            "With --wait: only once all instances that the rule chooses run it (else exit code 3, and nothing is",
-            "promoted); and the command ends only when all subscribers run it (else exit code 1). A member that",
-            "does not answer for 10 s is not waited for: its subscribers have gone to others."
+            "With --wait, the command first waits until all selected instances run the canary version."
+                    + " If they do not, nothing is promoted and the exit code is 3.",
+            "After promoting, it waits until all subscribers run the version. If they do not, the exit"
+                    + " code is 1.",
+            "A member that does not respond for 10 s is ignored, because its subscribers have moved to"
+                    + " other members."
         })
 final class ConfigGrayPromote extends ConfigGrayChange {
-    @Parameters(index = "0", paramLabel = "ENTRY", description = "GROUP/NAME.")
+    @Parameters(index = "0", paramLabel = "ENTRY", description = "Entry name, as GROUP/NAME.")
     String entry = "";
 
-    @Option(names = "--wait", paramLabel = "TIME", order = 1, description = "Wait for receipts, as in 1m in all.")
+    @Option(names = "--wait", paramLabel = "TIME", order = 1, description = "Total time to wait for subscribers to acknowledge the version, such as 1m.")
     @Nullable
     String wait;
 
@@ -49,7 +53,7 @@ final class ConfigGrayPromote extends ConfigGrayChange {
         if (late.isEmpty()) {
             return code;
         }
-        context.err().println("store: it was promoted; " + late);
+        context.err().println("store: the version was promoted; " + late);
         return ExitCode.NO;
     }
 }

@@ -9,9 +9,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "rule", header = "Choose other instances for the gray release under way.")
+/** The {@code store config gray rule} command: change which instances an active canary release selects. */
+@Command(name = "rule", header = "Change which instances an active canary release selects.")
 final class ConfigGrayRuleCommand extends ConfigGrayChange {
-    @Parameters(index = "0", paramLabel = "ENTRY", description = "GROUP/NAME.")
+    @Parameters(index = "0", paramLabel = "ENTRY", description = "Entry name, as GROUP/NAME.")
     String entry = "";
 
     @Mixin

@@ -9,21 +9,21 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
-/** Whom a gray release chooses. */
+/** The options that select the instances of a canary release. */
 final class ConfigGrayRuleOptions {
     @Option(
             names = "--percent",
             converter = Percent.class,
             paramLabel = "N",
             order = 10,
-            description = "This share of the instances, 1 to 100; a greater share holds the smaller one.")
+            description = "Percentage of instances, 1 to 100. A larger percentage includes the instances of a smaller one.")
     int percent;
 
     @Option(
             names = "--instance",
             paramLabel = "ID",
             order = 11,
-            description = "An instance; may be repeated, one of them must match.")
+            description = "Select this instance; may be repeated, and any one must match.")
     List<String> instances = new ArrayList<>();
 
     @Option(
@@ -31,14 +31,14 @@ final class ConfigGrayRuleOptions {
             parameterConsumer = NamedValues.class,
             paramLabel = "NAME=VALUE",
             order = 12,
-            description = "Instances with this label; may be repeated, all must match.")
+            description = "Select instances with this label; may be repeated, and all must match.")
     Map<String, String> labels = new LinkedHashMap<>();
 
     @Option(
             names = "--cidr",
             paramLabel = "RANGE",
             order = 13,
-            description = "Instances in this range of addresses, such as 10.1.0.0/16; may be repeated.")
+            description = "Select instances in this address range, such as 10.1.0.0/16; may be repeated.")
     List<String> cidrs = new ArrayList<>();
 
     ConfigGrayRule rule() {
@@ -49,7 +49,7 @@ final class ConfigGrayRuleOptions {
                 .addAllCidrs(cidrs)
                 .build();
         if (rule.equals(ConfigGrayRule.getDefaultInstance())) {
-            throw new IllegalArgumentException("rule: none (expected: --percent, --instance, --for-label or --cidr)");
+            throw new IllegalArgumentException("rule: missing (expected: --percent, --instance, --for-label or --cidr)");
         }
         return rule;
     }

@@ -10,10 +10,12 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
+/** The {@code store config gray start} command: start a canary release for the instances that a rule selects. */
 @Command(
         name = "start",
-        header = "Release a content to the instances that a rule chooses.",
-        description = "What is said of the rule must hold all together. Replaces a gray release under way.",
+        header = "Start a canary release for the instances that a rule selects.",
+        description = "An instance must match all parts of the rule. The release replaces any active canary release of"
+                + " the entry.",
         footer = {
             "",
             "Examples:",

@@ -17,15 +17,16 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "history", header = "List the versions of an entry, the newest first.")
+/** The {@code store config history} command: list the versions of an entry, newest first. */
+@Command(name = "history", header = "List the versions of an entry, newest first.")
 public final class ConfigHistory extends CallCommand {
-    @Parameters(index = "0", paramLabel = "ENTRY", description = "GROUP/NAME.")
+    @Parameters(index = "0", paramLabel = "ENTRY", description = "Entry name, as GROUP/NAME.")
     String entry = "";
 
-    @Option(names = "--limit", paramLabel = "N", order = 1, description = "Most versions, 1 to 1000. Default: 100.")
+    @Option(names = "--limit", paramLabel = "N", order = 1, description = "Maximum number of versions, 1 to 1000. Default: 100.")
     int limit;
 
-    @Option(names = "--before", paramLabel = "VERSION", order = 2, description = "Only versions below this one.")
+    @Option(names = "--before", paramLabel = "VERSION", order = 2, description = "List only versions older than this one.")
     long before;
 
     @Mixin
@@ -52,7 +53,7 @@ public final class ConfigHistory extends CallCommand {
                 .field("more", response.getMore()));
     }
 
-    /** How versions are listed, of which one is the newest. */
+    /** Returns the columns of a version list, which mark the newest version with an asterisk. */
     public static Columns<ConfigEntry> columns(long newest) {
         return new Columns<ConfigEntry>()
                 .field(ConfigText::fields)

@@ -7,13 +7,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** As whom entries are read. */
+/** The options that give the instance identity with which entries are read. Canary rules match this identity. */
 final class ConfigIdentity {
     @Option(
             names = "--as",
             paramLabel = "ID",
             order = 10,
-            description = "Id of the instance that reads: it sees the versions that are meant for it.")
+            description = "Read as the instance with this id, including the canary versions that select it.")
     @Nullable
     String id;
 
@@ -22,10 +22,10 @@ final class ConfigIdentity {
             parameterConsumer = NamedValues.class,
             paramLabel = "NAME=VALUE",
             order = 11,
-            description = "A label of the instance that reads; may be repeated.")
+            description = "Read as an instance with this label; may be repeated.")
     Map<String, String> labels = new LinkedHashMap<>();
 
-    @Option(names = "--as-address", paramLabel = "IP", order = 12, description = "Address of the instance that reads.")
+    @Option(names = "--as-address", paramLabel = "IP", order = 12, description = "Read as an instance with this IP address.")
     @Nullable
     String address;
 

@@ -23,13 +23,15 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store config import} command: import and publish the entries of a directory. */
 @Command(
         name = "import",
-        header = "Publish the entries of a folder.",
+        header = "Import and publish the entries of a directory.",
         description = {
-            "Up to 64 entries, as far as they fit one request, become one release; of more it is said how many",
-            "releases they are: each is all or nothing by itself. Entries that do not differ are left alone, and",
-            "none is deleted. Everything is checked before anything is published."
+            "Up to 64 entries that fit into one request are published as one atomic release. A larger"
+                    + " import is split into several releases, and the command reports how many.",
+            "Unchanged entries are skipped, and no entry is deleted.",
+            "All entries are validated before any is published."
         },
         footer = {
             "",
@@ -38,16 +40,16 @@ import picocli.CommandLine.Parameters;
             "  store config import backup -m \"from git\" --author ci"
         })
 final class ConfigImport extends CallCommand {
-    /** Less than a request may be, for what is around the contents. */
+    /** Below the request size limit, to leave room for the other fields. */
     private static final int BATCH_BYTES = 1_200_000;
 
-    /** Most files that are named one by one. */
+    /** The maximum number of files that a warning lists by name. */
     private static final int NAMED_FILES = 10;
 
-    @Parameters(index = "0", paramLabel = "FOLDER", description = "As export writes it; the manifest may be absent.")
+    @Parameters(index = "0", paramLabel = "DIR", description = "Directory in the format of `store config export`. The manifest is optional.")
     String folder = "";
 
-    @Option(names = "--dry-run", order = 1, description = "Only check, and show what would change.")
+    @Option(names = "--dry-run", order = 1, description = "Only validate, and show what would change.")
     boolean dryRun;
 
     @Mixin
@@ -61,16 +63,15 @@ final class ConfigImport extends CallCommand {
     protected int run(Calls calls) throws IOException {
         ConfigFolder source = new ConfigFolder(Path.of(folder));
         List<List<ConfigDraft>> releases = batches(source.read());
-        tell("left out", source.leftOut(), "GROUP/NAME files");
-        tell("not in " + ConfigManifest.NAME + ", taken as entries of their names", source.added(), "");
+        tell("skipped", source.leftOut(), "GROUP/NAME files");
+        tell("not in " + ConfigManifest.NAME + ", imported under its file name", source.added(), "");
         if (releases.isEmpty()) {
-            throw new IllegalArgumentException("folder: " + folder + " has no entries (expected: GROUP/NAME files)");
+            throw new IllegalArgumentException("directory: " + folder + " has no entries (expected: GROUP/NAME files)");
         }
         if (releases.size() > 1) {
             context.err()
-                    .println("store: " + releases.size() + " releases, each all or nothing by itself (expected: at"
-                            + " most " + Limits.CONFIG_RELEASE_ENTRIES + " entries and " + BATCH_BYTES
-                            + " bytes for one)");
+                    .println("store: " + releases.size() + " releases, each atomic on its own (expected: at most " + Limits.CONFIG_RELEASE_ENTRIES + " entries and " + BATCH_BYTES
+                            + " bytes for a single release)");
         }
         List<ConfigOutcome> tried = new ArrayList<>();
         long revision = 0;
@@ -103,7 +104,7 @@ final class ConfigImport extends CallCommand {
         }
     }
 
-    /** Says of each release that it is done, as soon as it is: the next one may fail. */
+    /** Publishes the releases and reports each one immediately, because the next one may fail. */
     private void publish(Calls calls, List<List<ConfigDraft>> releases) throws IOException {
         List<ConfigOutcome> done = new ArrayList<>();
         long revision = 0;
@@ -117,8 +118,8 @@ final class ConfigImport extends CallCommand {
                 }
                 throw new LocalFailure(
                         e.code().name(),
-                        i + " of " + releases.size() + " releases were published, then: " + e.getMessage(),
-                        "Import again to go on: what is there already is left alone.",
+                        i + " of " + releases.size() + " releases were published before this error: " + e.getMessage(),
+                        "Run the import again to continue. Entries that were already published are skipped.",
                         ExitCode.UNKNOWN);
             }
             revision = response.getHeader().getRevision();

@@ -21,6 +21,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store config list} command: list entries. */
 @Command(
         name = "list",
         header = "List entries.",
@@ -39,11 +40,11 @@ final class ConfigList extends CallCommand {
             .flexible()
             .cell("LABELS", entry -> ConfigText.labels(entry.getLabelsMap()));
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "GROUP", description = "Only this group.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "GROUP", description = "List only this group.")
     @Nullable
     String group;
 
-    @Option(names = "--prefix", paramLabel = "TEXT", order = 1, description = "Only names that start like this.")
+    @Option(names = "--prefix", paramLabel = "TEXT", order = 1, description = "List only names with this prefix.")
     String prefix = "";
 
     @Option(
@@ -51,10 +52,10 @@ final class ConfigList extends CallCommand {
             parameterConsumer = NamedValues.class,
             paramLabel = "NAME=VALUE",
             order = 2,
-            description = "Only with this label; may be repeated.")
+            description = "List only entries with this label; may be repeated.")
     Map<String, String> labels = new LinkedHashMap<>();
 
-    @Option(names = "--deleted", order = 3, description = "Also deleted entries.")
+    @Option(names = "--deleted", order = 3, description = "Include deleted entries.")
     boolean deleted;
 
     @Mixin

@@ -20,7 +20,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What the files of an exported folder cannot say of their entries. Written last of all: a folder with one is complete. */
+/**
+ * The manifest of an export, which holds the entries' metadata. It is written last, so its presence means that the
+ * export is complete.
+ */
 final class ConfigManifest {
     static final String NAME = "manifest.json";
     static final String PART = NAME + ".part";
@@ -48,7 +51,7 @@ final class ConfigManifest {
         entries.add(json.endObject().endObject().take());
     }
 
-    /** Takes over an entry of the manifest before this one. */
+    /** Copies an entry from the previous manifest. */
     void keep(JsonObject entry) {
         entries.add(entry.toString());
     }
@@ -64,7 +67,7 @@ final class ConfigManifest {
         return Files.exists(folder.resolve(NAME));
     }
 
-    /** The entries by their files, without contents; none if there is no manifest. */
+    /** Returns the drafts by file name, without content. The map is empty if there is no manifest. */
     Map<String, ConfigDraft> drafts() throws IOException {
         Map<String, ConfigDraft> drafts = new HashMap<>();
         try {
@@ -87,7 +90,7 @@ final class ConfigManifest {
         return drafts;
     }
 
-    /** The entries as they are written there. */
+    /** Returns the manifest's entries as JSON objects. */
     List<JsonObject> read() throws IOException {
         List<JsonObject> found = new ArrayList<>();
         Path file = folder.resolve(NAME);
@@ -118,6 +121,6 @@ final class ConfigManifest {
     }
 
     private static IllegalArgumentException malformed(RuntimeException e) {
-        return new IllegalArgumentException(NAME + ": " + e.getMessage() + " (expected: what export writes)", e);
+        return new IllegalArgumentException(NAME + ": " + e.getMessage() + " (expected: a manifest written by `store config export`)", e);
     }
 }

@@ -17,12 +17,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/** The {@code store config publish} command: publish a new version of one or more entries. */
 @Command(
         name = "publish",
-        header = "Publish a version of an entry, or of several at once.",
+        header = "Publish a new version of one or more entries.",
         description = {
-            "Content is checked against its type and the schemas that are attached. Several entries become one",
-            "release: all at one revision, or none."
+            "The content is validated against its type and any attached schemas.",
+            "Several entries are published atomically, as one release at one revision."
         },
         footer = {
             "",
@@ -31,7 +32,7 @@ import picocli.CommandLine.Option;
             "  store config publish pay/limits.yaml -f limits.yaml --expect 3 -m \"raise the limit\"",
             "  generate | store config publish pay/rates.json -",
             "  store config publish pay/a -f a.txt --with pay/b=b.txt",
-            "  store config publish pay/a -f a.txt --dry-run      shows the diff only"
+            "  store config publish pay/a -f a.txt --dry-run      only shows the diff"
         })
 final class ConfigPublish extends CallCommand {
     @Mixin
@@ -45,13 +46,13 @@ final class ConfigPublish extends CallCommand {
             parameterConsumer = NamedValues.class,
             paramLabel = "ENTRY=FILE",
             order = 6,
-            description = "Another entry of the same release; may be repeated.")
+            description = "Another entry to publish in the same release; may be repeated.")
     Map<String, String> with = new LinkedHashMap<>();
 
-    @Option(names = "--force", order = 7, description = "Make a version also if nothing changes.")
+    @Option(names = "--force", order = 7, description = "Create a new version even if nothing has changed.")
     boolean force;
 
-    @Option(names = "--dry-run", order = 8, description = "Only check, and show what would change.")
+    @Option(names = "--dry-run", order = 8, description = "Only validate, and show what would change.")
     boolean dryRun;
 
     @Mixin

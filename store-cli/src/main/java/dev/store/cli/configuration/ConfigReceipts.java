@@ -12,10 +12,15 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+/**
+ * The {@code store config receipts} command: show the rollout status of an entry: which subscriber runs which version.
+ */
 @Command(
         name = "receipts",
-        header = "Show which subscriber runs which version of an entry.",
-        description = "Asks all members. Exit code 1 if a subscriber is behind or a member did not answer.")
+        header = "Show the rollout status of an entry: which subscriber runs which version.",
+        description = "MEANT is the subscriber's target version, SENT the version last sent to it, and RUNNING the"
+                + " version that it has acknowledged. The command queries all members. The exit code is 1 if a"
+                + " subscriber is behind or a member does not respond.")
 final class ConfigReceipts extends CallCommand {
     private static final Columns<ConfigReceipt> COLUMNS = new Columns<ConfigReceipt>()
             .text("INSTANCE", "instance", receipt -> receipt.getInstance().getId())
@@ -28,7 +33,7 @@ final class ConfigReceipts extends CallCommand {
             .text("FAILURE", "failure", ConfigReceipt::getFailure)
             .flexible();
 
-    @Parameters(index = "0", paramLabel = "ENTRY", description = "GROUP/NAME.")
+    @Parameters(index = "0", paramLabel = "ENTRY", description = "Entry name, as GROUP/NAME.")
     String entry = "";
 
     ConfigReceipts(Context context) {
@@ -47,7 +52,7 @@ final class ConfigReceipts extends CallCommand {
             document.endArray();
         });
         if (response.getSilentMembersCount() > 0 && !json()) {
-            context.err().println("store: no answer from " + String.join(", ", response.getSilentMembersList()));
+            context.err().println("store: no response from " + String.join(", ", response.getSilentMembersList()));
         }
         return Receipts.behind(response, false).isEmpty() && response.getSilentMembersCount() == 0
                 ? ExitCode.OK

@@ -15,10 +15,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store config retention} command: set how many old versions are kept, and for how long. */
 @Command(
         name = "retention",
-        header = "Say how many versions are kept, and how long.",
-        description = "For an entry, or for the entries of a group that have no rule of their own.",
+        header = "Set how many old versions are kept, and for how long.",
+        description = "A rule applies to one entry, or to all entries of a group that have no rule of their own.",
         footer = {
             "",
             "Examples:",
@@ -27,21 +28,21 @@ import picocli.CommandLine.Parameters;
             "  store config retention pay --default"
         })
 final class ConfigRetentionCommand extends CallCommand {
-    @Parameters(index = "0", paramLabel = "TARGET", description = "GROUP, or GROUP/NAME.")
+    @Parameters(index = "0", paramLabel = "TARGET", description = "A group (GROUP) or an entry (GROUP/NAME).")
     String target = "";
 
-    @Option(names = "--versions", paramLabel = "N", order = 1, description = "Most versions, 1 to 10000. Default: 100.")
+    @Option(names = "--versions", paramLabel = "N", order = 1, description = "Maximum number of versions, 1 to 10000. Default: 100.")
     int versions;
 
     @Option(
             names = "--age",
             paramLabel = "TIME",
             order = 2,
-            description = "Longest time since another version took the place, as in 90d. Default: any.")
+            description = "How long to keep a version after it is superseded, such as 90d. Default: no limit.")
     @Nullable
     String age;
 
-    @Option(names = "--default", order = 3, description = "Take the rule away.")
+    @Option(names = "--default", order = 3, description = "Remove the rule.")
     boolean none;
 
     ConfigRetentionCommand(Context context) {

@@ -15,18 +15,22 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/**
+ * The {@code store config rollback} command: roll back an entry by publishing an old version's content as a new
+ * version.
+ */
 @Command(
         name = "rollback",
-        header = "Publish the content of an old version as a new one.",
+        header = "Roll back an entry by publishing an old version's content as a new version.",
         footer = {"", "Examples:", "  store config rollback pay/limits.yaml 3 -m \"5 was wrong\""})
 final class ConfigRollback extends CallCommand {
-    @Parameters(index = "0", paramLabel = "ENTRY", description = "GROUP/NAME.")
+    @Parameters(index = "0", paramLabel = "ENTRY", description = "Entry name, as GROUP/NAME.")
     String entry = "";
 
-    @Parameters(index = "1", paramLabel = "VERSION", description = "The version to go back to.")
+    @Parameters(index = "1", paramLabel = "VERSION", description = "The version to restore.")
     long version;
 
-    @Option(names = "--expect", paramLabel = "VERSION", order = 1, description = "Only if this is the newest version.")
+    @Option(names = "--expect", paramLabel = "VERSION", order = 1, description = "Roll back only if this is the newest version.")
     @Nullable
     Long expect;
 

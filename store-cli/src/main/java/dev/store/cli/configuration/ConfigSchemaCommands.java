@@ -5,11 +5,11 @@ import dev.store.cli.command.GroupCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code store config schema …}: what contents must look like. */
+/** The {@code store config schema} command group: manage the JSON Schemas that validate published content. */
 @Command(
         name = "schema",
-        header = "Attach JSON Schemas, which refuse a bad publication.",
-        description = "To an entry, or to all entries of a group.",
+        header = "Manage the JSON Schemas that validate published content.",
+        description = "A schema applies to one entry, or to all entries of a group.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
@@ -24,7 +24,7 @@ final class ConfigSchemaCommands extends GroupCommand {
         super(context);
     }
 
-    /** All of {@code store config schema}. */
+    /** Builds {@code store config schema} with its subcommands. */
     static CommandLine tree(Context context) {
         return new CommandLine(new ConfigSchemaCommands(context))
                 .addSubcommand(new ConfigSchemaSet(context))

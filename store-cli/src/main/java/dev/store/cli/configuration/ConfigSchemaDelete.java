@@ -10,9 +10,10 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store config schema delete} command: detach a schema. */
 @Command(name = "delete", header = "Detach a schema.")
 final class ConfigSchemaDelete extends CallCommand {
-    @Parameters(index = "0", paramLabel = "TARGET", description = "GROUP, or GROUP/NAME.")
+    @Parameters(index = "0", paramLabel = "TARGET", description = "A group (GROUP) or an entry (GROUP/NAME).")
     String target = "";
 
     ConfigSchemaDelete(Context context) {

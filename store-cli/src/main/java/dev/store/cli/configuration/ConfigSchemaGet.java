@@ -13,9 +13,10 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store config schema get} command: print a schema. */
 @Command(name = "get", header = "Print a schema.")
 final class ConfigSchemaGet extends CallCommand {
-    @Parameters(index = "0", paramLabel = "TARGET", description = "GROUP, or GROUP/NAME.")
+    @Parameters(index = "0", paramLabel = "TARGET", description = "A group (GROUP) or an entry (GROUP/NAME).")
     String target = "";
 
     ConfigSchemaGet(Context context) {

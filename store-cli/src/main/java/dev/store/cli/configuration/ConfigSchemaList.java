@@ -15,6 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store config schema list} command: list schemas. */
 @Command(name = "list", header = "List schemas.")
 final class ConfigSchemaList extends CallCommand {
     private static final Columns<ConfigSchema> COLUMNS = new Columns<ConfigSchema>()
@@ -27,7 +28,7 @@ final class ConfigSchemaList extends CallCommand {
             .text("WHY", "comment", ConfigSchema::getComment)
             .flexible();
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "GROUP", description = "Only this group.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "GROUP", description = "List only this group.")
     @Nullable
     String group;
 

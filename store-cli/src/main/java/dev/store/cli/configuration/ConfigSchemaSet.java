@@ -19,12 +19,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store config schema set} command: attach a schema. */
 @Command(
         name = "set",
         header = "Attach a schema.",
         description = {
-            "Draft 2020-12 unless its $$schema says otherwise. Refused if present contents do not satisfy it,",
-            "unless forced; --dry-run lists them (exit code 1 if there are any)."
+            "The schema is JSON Schema draft 2020-12, unless its $$schema selects another draft. It is"
+                    + " rejected if existing content violates it, unless you pass --force.",
+            "--dry-run lists the violations, and exits with 1 if there are any."
         })
 final class ConfigSchemaSet extends CallCommand {
     private static final Columns<ConfigViolation> VIOLATIONS = new Columns<ConfigViolation>()
@@ -35,16 +37,16 @@ final class ConfigSchemaSet extends CallCommand {
             .text("REASON", "reason", ConfigViolation::getReason)
             .flexible();
 
-    @Parameters(index = "0", paramLabel = "TARGET", description = "GROUP, or GROUP/NAME.")
+    @Parameters(index = "0", paramLabel = "TARGET", description = "A group (GROUP) or an entry (GROUP/NAME).")
     String target = "";
 
-    @Parameters(index = "1", paramLabel = "FILE", description = "The schema; - for standard input.")
+    @Parameters(index = "1", paramLabel = "FILE", description = "Schema file, or - for standard input.")
     String file = "";
 
-    @Option(names = "--force", order = 1, description = "Attach it although present contents violate it.")
+    @Option(names = "--force", order = 1, description = "Attach the schema even if existing content violates it.")
     boolean force;
 
-    @Option(names = "--dry-run", order = 2, description = "Only list what violates it.")
+    @Option(names = "--dry-run", order = 2, description = "Only list the violations.")
     boolean dryRun;
 
     @Mixin

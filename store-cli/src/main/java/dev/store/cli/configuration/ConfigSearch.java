@@ -17,9 +17,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store config search} command: search the content of the newest versions. */
 @Command(
         name = "search",
-        header = "Search the newest contents.",
+        header = "Search the content of the newest versions.",
         footer = {
             "",
             "Examples:",
@@ -34,22 +35,22 @@ final class ConfigSearch extends CallCommand {
             .text("TEXT", "text", ConfigMatch::getText)
             .flexible();
 
-    @Parameters(index = "0", paramLabel = "PATTERN", description = "A text, or with --regex an expression of RE2.")
+    @Parameters(index = "0", paramLabel = "PATTERN", description = "Text to find, or an RE2 regular expression with --regex.")
     String pattern = "";
 
     @Option(
             names = {"-e", "--regex"},
             order = 1,
-            description = "PATTERN is an expression.")
+            description = "Treat PATTERN as a regular expression.")
     boolean regex;
 
     @Option(
             names = {"-i", "--ignore-case"},
             order = 2,
-            description = "Letters match in either case.")
+            description = "Ignore case.")
     boolean ignoreCase;
 
-    @Option(names = "--group", paramLabel = "GROUP", order = 3, description = "Only this group.")
+    @Option(names = "--group", paramLabel = "GROUP", order = 3, description = "Search only this group.")
     String group = "";
 
     @Mixin

@@ -7,7 +7,7 @@ package dev.store.cli.configuration;
  * @param name the name of the entry; empty for the group
  */
 record ConfigTarget(String group, String name) {
-    /** Reads GROUP or GROUP/NAME; the server checks the names. */
+    /** Parses GROUP or GROUP/NAME. The server validates the names. */
     static ConfigTarget of(String text) {
         int slash = text.indexOf('/');
         return slash < 0

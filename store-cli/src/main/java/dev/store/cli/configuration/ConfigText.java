@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** How {@code store config} reads names and prints versions. */
+/** Parses entry names and types, and formats versions and diffs, for {@code store config}. */
 public final class ConfigText {
     private static final String RED = "\u001b[31m";
     private static final String GREEN = "\u001b[32m";
@@ -26,7 +26,7 @@ public final class ConfigText {
 
     private ConfigText() {}
 
-    /** {@code GROUP/NAME}. */
+    /** Parses {@code GROUP/NAME}. */
     static ConfigKey key(String entry) {
         int slash = entry.indexOf('/');
         if (slash <= 0 || slash == entry.length() - 1 || entry.indexOf('/', slash + 1) >= 0) {
@@ -38,7 +38,7 @@ public final class ConfigText {
                 .build();
     }
 
-    /** The name of an entry as fields of the object that is open. */
+    /** Writes an entry's group and name into the current JSON object. */
     static Json key(Json json, ConfigKey key) {
         return json.field("group", key.getGroup()).field("name", key.getName());
     }
@@ -60,7 +60,7 @@ public final class ConfigText {
                 "--type: \"" + name + "\" (expected: text, json, yaml, properties, toml or xml)");
     }
 
-    /** The type that the name of a file suggests; null if none. */
+    /** Returns the type that a file's extension implies, or null if it implies none. */
     static @Nullable ConfigType typeOf(String file) {
         String suffix = file.substring(file.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
         return switch (suffix) {
@@ -74,7 +74,7 @@ public final class ConfigText {
         };
     }
 
-    /** Who made a version, as he said and as the cluster knows. */
+    /** Formats the self-declared author of a version together with the authenticated principal. */
     public static String who(ConfigEntry entry) {
         String principal = origin(entry).principal();
         return entry.getAuthor().isEmpty() ? principal : entry.getAuthor() + " (" + principal + ")";
@@ -99,12 +99,12 @@ public final class ConfigText {
         return text.toString();
     }
 
-    /** Lines for a screen or a file: on a terminal nothing that steers it. */
+    /** Escapes control characters if standard output is a terminal. */
     public static String safe(Context context, String text) {
         return context.terminal().out() ? Text.harmless(text) : text;
     }
 
-    /** Prints a unified diff, in colours on a terminal. */
+    /** Prints a unified diff, in colour on a terminal. */
     public static void printDiff(Context context, String unified) throws IOException {
         if (!context.terminal().colours()) {
             context.print(safe(context, unified));
@@ -129,12 +129,12 @@ public final class ConfigText {
         };
     }
 
-    /** A version without its content, as the fields of the object that is open. */
+    /** Writes a version, without its content, into the current JSON object. */
     public static Json fields(Json json, ConfigEntry entry) {
         return fields(json, entry, false);
     }
 
-    /** A version as the fields of the object that is open. */
+    /** Writes a version into the current JSON object. */
     static Json fields(Json json, ConfigEntry entry, boolean withContent) {
         key(json, entry.getKey()).field("version", entry.getVersion()).field("type", type(entry.getType()));
         if (withContent) {
@@ -168,7 +168,7 @@ public final class ConfigText {
         return java.util.HexFormat.of().formatHex(bytes.toByteArray());
     }
 
-    /** Prints what a publication, rollback or deletion did. */
+    /** Prints the result of a publish, rollback or delete request. */
     static void printOutcomes(CallCommand command, long revision, List<ConfigOutcome> outcomes, boolean dryRun)
             throws IOException {
         if (command.json()) {

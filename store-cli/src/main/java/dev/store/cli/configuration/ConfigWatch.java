@@ -27,12 +27,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store config watch} command: print the current version of entries, then each new version. */
 @Command(
         name = "watch",
-        header = "Print the present version of entries, then every version as it comes.",
+        header = "Print the current version of entries, then each new version.",
         description = {
-            "Until ^C (exit code 130), also when members fail meanwhile. With -o json each version is one document on",
-            "one line. With --as the versions are those meant for that instance, and receipts are given in its name."
+            "Runs until Ctrl-C (exit code 130), and continues when members fail. With -o json, each"
+                    + " version is one document on one line.",
+            "With --as, the command receives that instance's versions and acknowledges them in its name."
         },
         footer = {
             "",
@@ -40,20 +42,20 @@ import picocli.CommandLine.Parameters;
             "  store config watch pay/limits.yaml",
             "  store config watch --group pay -o json | while read -r version; do …; done",
             "  store config watch pay/limits.yaml --as i-1 --as-label zone=b",
-            "  store config watch pay/limits.yaml --limit 2          the present version and the next one"
+            "  store config watch pay/limits.yaml --limit 2          the current version and the next one"
         })
 final class ConfigWatch extends StreamCommand {
-    @Parameters(index = "0..*", arity = "0..*", paramLabel = "ENTRY", description = "GROUP/NAME. Default: all.")
+    @Parameters(index = "0..*", arity = "0..*", paramLabel = "ENTRY", description = "Entries to watch, as GROUP/NAME. Default: all.")
     List<String> entries = new ArrayList<>();
 
     @Option(
             names = "--group",
             paramLabel = "GROUP",
             order = 1,
-            description = "All entries of this group; may be repeated.")
+            description = "Watch all entries of this group; may be repeated.")
     List<String> groups = new ArrayList<>();
 
-    @Option(names = "--limit", paramLabel = "N", order = 2, description = "End after N versions, with exit code 0.")
+    @Option(names = "--limit", paramLabel = "N", order = 2, description = "Exit with code 0 after N versions.")
     long limit;
 
     @Mixin
@@ -97,7 +99,7 @@ final class ConfigWatch extends StreamCommand {
         return plan.as(identity.address == null ? who : who.address(identity.address));
     }
 
-    /** Prints versions; the connection's troubles go to standard error. */
+    /** Prints versions to standard output, and connection errors to standard error. */
     private final class Printer implements ConfigListener {
         final CompletableFuture<Boolean> done = new CompletableFuture<>();
         private volatile @Nullable StoreException interruption;
@@ -119,7 +121,7 @@ final class ConfigWatch extends StreamCommand {
                         ? cause
                         : new StoreException(
                                 ErrorCode.DEADLINE_EXCEEDED,
-                                "no member began the subscription within " + cluster.timeoutMillis() + " ms");
+                                "no member accepted the subscription within " + cluster.timeoutMillis() + " ms");
             }
         }
 

@@ -4,13 +4,13 @@ import dev.store.cli.command.Context;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Who changes something, and why; the history keeps both. */
+/** The options that give the author and comment of a change, which the history records. */
 public final class ConfigWords {
     @Option(
             names = "--author",
             paramLabel = "NAME",
             order = 20,
-            description = "Who does it. Default: $$STORE_AUTHOR, else $$USER.")
+            description = "Author to record in the history. Default: $$STORE_AUTHOR, else $$USER.")
     @Nullable
     String author;
 
@@ -18,10 +18,10 @@ public final class ConfigWords {
             names = {"-m", "--comment"},
             paramLabel = "TEXT",
             order = 21,
-            description = "Why.")
+            description = "Comment to record in the history.")
     public String comment = "";
 
-    /** Who does it, as far as is known. */
+    /** Returns the author from the option or the environment, or an empty string. */
     public String author(Context context) {
         if (author != null) {
             return author;

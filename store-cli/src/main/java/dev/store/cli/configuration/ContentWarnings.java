@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Warns on standard error about content that is valid but was probably published by mistake. */
 final class ContentWarnings {
-    /** What programs write for a document without values. */
+    /** The serialized forms of a document without values. */
     private static final Set<String> EMPTY_DOCUMENTS = Set.of("", "{}", "[]", "null", "~");
 
     private static final Pattern ENV_FILE = Pattern.compile("(.*/)?\\.env(\\.[^/]*)?|.*\\.env");

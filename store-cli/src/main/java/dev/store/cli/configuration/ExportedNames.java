@@ -11,15 +11,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the files of an export. No two differ in case alone, wherever it is made: it may be checked out on macOS or Windows, which
- * would take them for one.
+ * Chooses the file names of an export. No two names differ only in case, because the export may be checked out on macOS
+ * or Windows, whose file systems are case-insensitive.
  */
 final class ExportedNames {
     private final Map<String, String> foldersByGroup = new HashMap<>();
     private final Map<String, String> earlierFiles = new HashMap<>();
     private final Set<String> taken = new HashSet<>(List.of(ConfigManifest.NAME, ConfigManifest.PART));
 
-    /** Takes note of a file of the export that is overwritten: groups keep their folders. */
+    /** Records a file of the export that is being overwritten, so that its group keeps the same directory. */
     void earlier(String group, String file) {
         earlierFiles.put(foldedInItsFolder(file), file);
         String folder = file.substring(0, Math.max(0, file.indexOf('/')));
@@ -28,13 +28,15 @@ final class ExportedNames {
         }
     }
 
-    /** A new name, as {@code FOLDER/FILE}. */
+    /** Reserves a new name of the form {@code DIRECTORY/FILE}. */
     String take(ConfigKey key, ConfigType type) {
         String folder = foldersByGroup.computeIfAbsent(key.getGroup(), group -> free(group, group + "~"));
         return free(folder + "/" + fileName(key.getName(), type), folder + "/" + key.getName() + ".entry-");
     }
 
-    /** The file that the earlier export has in the same folder, and whose name differs from this one in case alone. */
+    /**
+     * Returns the earlier export's file in the same directory whose name differs from this one only in case, if any.
+     */
     @Nullable
     String earlierInAnotherCase(String file) {
         String before = earlierFiles.get(foldedInItsFolder(file));

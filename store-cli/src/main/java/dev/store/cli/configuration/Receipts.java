@@ -10,11 +10,11 @@ import dev.store.cli.call.ConfigMethods;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Who runs which version of an entry, as the subscribers acknowledge it. */
+/** Queries the rollout status of an entry: the version that each subscriber has acknowledged. */
 final class Receipts {
     private static final long POLL_MILLIS = 200;
 
-    /** By then the subscribers of a member that has gone are at another one. */
+    /** After this time, the subscribers of a failed member have reconnected to another member. */
     private static final long SILENCE_MILLIS = 10_000;
 
     private final Calls calls;
@@ -37,9 +37,10 @@ final class Receipts {
     }
 
     /**
-     * Who does not run what is meant for it.
+     * Returns the ids of the subscribers that do not run their target version.
      *
-     * @param gray only those that the gray release chooses: others may fail with what it is to replace
+     * @param gray whether to check only the subscribers that the canary release selects; the others may be rejecting
+     *     the version that it replaces
      */
     static List<String> behind(ConfigReceiptsResponse response, boolean gray) {
         List<String> behind = new ArrayList<>();
@@ -53,7 +54,10 @@ final class Receipts {
         return behind;
     }
 
-    /** Waits until nobody is behind; gives who still is, and who was silent, if that takes longer. */
+    /**
+     * Waits until no subscriber is behind and returns an empty string. At the deadline, returns a message that lists
+     * the lagging subscribers and unresponsive members.
+     */
     String await(long deadline, boolean gray) {
         long left = deadline - System.nanoTime();
         long silentUntil = deadline - Math.max(left / 2, left - SILENCE_MILLIS * 1_000_000);
@@ -65,8 +69,8 @@ final class Receipts {
                 return "";
             }
             if (now - deadline >= 0) {
-                return "behind: " + behind + ", silent members: " + response.getSilentMembersList()
-                        + " (expected: all run what is meant for them in time)";
+                return "behind: " + behind + ", unresponsive members: " + response.getSilentMembersList()
+                        + " (expected: all subscribers run their target version before the timeout)";
             }
             pause();
         }

@@ -1,4 +1,4 @@
-/** {@code store config}. */
+/** The {@code store config} commands, which manage versioned configuration entries, schemas and canary releases. */
 @NullMarked
 package dev.store.cli.configuration;
 

@@ -17,10 +17,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store context add} command: create or update a context. */
 @Command(
         name = "add",
-        header = "Add a context, or change one: what is not named stays.",
-        description = "The first one becomes the current one.",
+        header = "Create or update a context. Settings that you omit are kept.",
+        description = "The first context that you create becomes the current context.",
         footer = {
             "",
             "Examples:",
@@ -29,10 +30,10 @@ import picocli.CommandLine.Parameters;
             "  store context add prod --token ''"
         })
 final class ContextAdd extends OfflineCommand {
-    @Parameters(index = "0", paramLabel = "NAME", description = "Letters, digits and . _ -")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Context name: letters, digits and . _ -")
     String name = "";
 
-    @Option(names = "--endpoints", paramLabel = "HOST:PORT,...", order = 1, description = "Members to ask.")
+    @Option(names = "--endpoints", paramLabel = "HOST:PORT,...", order = 1, description = "Members to contact.")
     @Nullable
     String endpoints;
 
@@ -40,15 +41,15 @@ final class ContextAdd extends OfflineCommand {
             names = "--ca",
             paramLabel = "FILE",
             order = 2,
-            description = "Use TLS, and trust the authorities in this PEM file; `system` for those that Java trusts.")
+            description = "Use TLS, and trust the CAs in this PEM file; `system` selects Java's trust store.")
     @Nullable
     String ca;
 
-    @Option(names = "--cert", paramLabel = "FILE", order = 3, description = "Your certificate.")
+    @Option(names = "--cert", paramLabel = "FILE", order = 3, description = "Client certificate.")
     @Nullable
     String cert;
 
-    @Option(names = "--key", paramLabel = "FILE", order = 4, description = "The key of your certificate.")
+    @Option(names = "--key", paramLabel = "FILE", order = 4, description = "Private key of the client certificate.")
     @Nullable
     String key;
 
@@ -56,7 +57,7 @@ final class ContextAdd extends OfflineCommand {
             names = "--server-name",
             paramLabel = "NAME",
             order = 5,
-            description = "Name that the certificates of members have.")
+            description = "Name to expect in the members' certificates.")
     @Nullable
     String serverName;
 
@@ -64,7 +65,7 @@ final class ContextAdd extends OfflineCommand {
             names = "--token",
             paramLabel = "TOKEN|@FILE",
             order = 6,
-            description = "Proves who asks; `store login` gets one for a password.")
+            description = "Authentication token. To get one with a password, use `store login`.")
     @Nullable
     String token;
 

@@ -5,14 +5,16 @@ import dev.store.cli.command.GroupCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code store context …}: clusters under names. */
+/** The {@code store context} command group: manage contexts, which are saved connection profiles. */
 @Command(
         name = "context",
-        header = "Name clusters, with all that it takes to talk to them.",
+        header = "Manage contexts, which are saved connection profiles.",
         description = {
-            "Commands talk to the current one, unless options or variables say otherwise. They are kept in",
-            "$$STORE_CONTEXTS_FILE, else $$STORE_CONFIG unless it holds a node's settings,",
-            "else store/contexts.yaml in $$XDG_CONFIG_HOME or ~/.config."
+            "A context holds the endpoints and credentials of a cluster. Commands use the current"
+                    + " context, unless options or environment variables override it.",
+            "Contexts are stored in $$STORE_CONTEXTS_FILE, else in $$STORE_CONFIG unless it holds a"
+                    + " node's settings,",
+            "else in store/contexts.yaml in $$XDG_CONFIG_HOME or ~/.config."
         },
         synopsisSubcommandLabel = "COMMAND",
         footer = {
@@ -28,7 +30,7 @@ public final class ContextCommands extends GroupCommand {
         super(context);
     }
 
-    /** All of {@code store context}. */
+    /** Builds {@code store context} with its subcommands. */
     public static CommandLine tree(Context context) {
         return new CommandLine(new ContextCommands(context))
                 .addSubcommand(new ContextList(context))

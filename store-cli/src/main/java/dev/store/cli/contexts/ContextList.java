@@ -12,7 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-@Command(name = "list", header = "List the contexts; a star marks the current one.")
+/** The {@code store context list} command: list the contexts. */
+@Command(name = "list", header = "List the contexts. An asterisk marks the current one.")
 final class ContextList extends OfflineCommand {
     private static final Columns<Row> COLUMNS = new Columns<Row>()
             .field((json, row) -> json.field("current", row.current))

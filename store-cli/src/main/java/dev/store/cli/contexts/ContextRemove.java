@@ -8,9 +8,10 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "remove", header = "Forget a context, with its token.")
+/** The {@code store context remove} command: delete a context and its saved token. */
+@Command(name = "remove", header = "Delete a context and its saved token.")
 final class ContextRemove extends OfflineCommand {
-    @Parameters(index = "0", paramLabel = "NAME", description = "The context.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Context name.")
     String name = "";
 
     ContextRemove(Context context) {

@@ -13,7 +13,8 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "show", header = "Show what is known of a cluster, but for its token.")
+/** The {@code store context show} command: show the settings of a context, except its token. */
+@Command(name = "show", header = "Show the settings of a context, except its token.")
 final class ContextShow extends OfflineCommand {
     private static final List<String> SHOWN = List.of(
             KnownCluster.ENDPOINTS,
@@ -23,7 +24,7 @@ final class ContextShow extends OfflineCommand {
             KnownCluster.SERVER_NAME,
             KnownCluster.USER);
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "Default: the current one.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "Context name. Default: the current context.")
     String name = "";
 
     ContextShow(Context context) {
@@ -35,7 +36,7 @@ final class ContextShow extends OfflineCommand {
         KnownClusters known = KnownFile.of(context.environment()).read();
         String shown = name.isEmpty() ? known.current() : name;
         if (shown.isEmpty()) {
-            context.err().println("store: no context is current");
+            context.err().println("store: no current context");
             return ExitCode.NO;
         }
         KnownCluster cluster = known.named(shown);

@@ -9,12 +9,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "use", header = "Make a context the current one.")
+/** The {@code store context use} command: set the current context. */
+@Command(name = "use", header = "Set the current context.")
 final class ContextUse extends OfflineCommand {
-    @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "The context.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "Context name.")
     String name = "";
 
-    @Option(names = "--none", order = 1, description = "Have no current one.")
+    @Option(names = "--none", order = 1, description = "Unset the current context.")
     boolean none;
 
     ContextUse(Context context) {

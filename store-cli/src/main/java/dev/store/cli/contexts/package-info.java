@@ -1,4 +1,4 @@
-/** The commands {@code store context …}. */
+/** The {@code store context} commands and the contexts file, which holds saved connection profiles. */
 @NullMarked
 package dev.store.cli.contexts;
 

@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** Runs the tour in a namespace of its own, and tidies up before and after it. */
+/** Runs the demo in a separate namespace, and cleans up before and after it. */
 final class Demo {
-    /** Namespace of everything that the tour makes. */
+    /** The namespace of all data that the demo creates. */
     static final String NAMESPACE = "demo";
 
     private static final List<String> NAMES = List.of("payments-1", "payments-2", "payments-3");
@@ -21,13 +21,13 @@ final class Demo {
     private Demo() {}
 
     /**
-     * Runs the tour against a running cluster.
+     * Runs the demo against a running cluster.
      *
      * @param client a client of the cluster
-     * @param variables how the cluster is approached, for other processes
-     * @param out where it is told
-     * @throws StoreException if the cluster does not answer, or not as the tour expects
-     * @throws IOException if an instance cannot be started, or something is not as the tour expects
+     * @param variables the connection settings for the child processes
+     * @param out receives the demo's output
+     * @throws StoreException if a request to the cluster fails
+     * @throws IOException if an instance cannot be started, or a check of the demo fails
      */
     static void run(StoreClient client, Map<String, String> variables, PrintWriter out) throws IOException {
         StoreClient store = client.namespace(NAMESPACE);
@@ -39,7 +39,7 @@ final class Demo {
             tidy(store);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("the tour was interrupted", e);
+            throw new IOException("the demo was interrupted", e);
         } catch (CompletionException e) {
             throw GrpcErrors.fromGrpc(e);
         } catch (StoreException e) {
@@ -49,7 +49,7 @@ final class Demo {
         }
     }
 
-    /** Removes what a tour leaves, also one that was broken off. */
+    /** Removes the data of a previous run, including an interrupted one. */
     private static void tidy(StoreClient store) {
         for (String name : NAMES) {
             store.services()

@@ -10,13 +10,16 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.Command;
 
+/** The {@code store demo} command: demonstrate Store's features with a small payment system on a running cluster. */
 @Command(
         name = "demo",
-        header = "Show what Store is for: a small payment system on a running cluster.",
+        header = "Demonstrate Store's features with a small payment system on a running cluster.",
         description = {
-            "Three little HTTP processes register as a service, a caller balances over them, one is killed, a",
-            "configuration change and a gray release reach them, and two workers contend for a lock. All of it happens in",
-            "the namespace \"demo\", which is tidied up."
+            "Three small HTTP servers register as a service, a client balances its calls across them,"
+                    + " and one server is killed.",
+            "The servers then receive a configuration change and a canary release, and two workers"
+                    + " compete for a lock.",
+            "The demo uses the namespace \"demo\" and cleans it up afterwards."
         },
         footer = {"", "Examples:", "  store cluster start && store demo"})
 public final class DemoCommand extends StreamCommand {
@@ -27,7 +30,7 @@ public final class DemoCommand extends StreamCommand {
     @Override
     protected int run(StoreClient client) throws IOException {
         if (cluster.json()) {
-            throw new IllegalArgumentException("--output: json (expected: text; the tour is for people)");
+            throw new IllegalArgumentException("--output: json (expected: text; the demo has no JSON output)");
         }
         Demo.run(
                 client,

@@ -10,18 +10,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** The processes of the demo. They are ended with it, by process id, whatever happens. */
+/** Manages the demo's child processes, and always stops them, by process id, when the demo finishes. */
 final class Instances implements AutoCloseable {
     private final List<String> command;
     private final Map<String, String> variables;
     private final Map<String, Process> processes = new LinkedHashMap<>();
 
     /**
-     * Starts nothing yet.
+     * Creates the manager without starting a process.
      *
-     * @param endpoints endpoints of the cluster
-     * @param namespace namespace of the demo
-     * @param variables how the cluster is approached; others on the machine would see arguments
+     * @param endpoints the endpoints of the cluster
+     * @param namespace the namespace of the demo
+     * @param variables the connection settings; passed in the environment, because other local users can see arguments
      */
     Instances(String endpoints, String namespace, Map<String, String> variables) {
         this.variables = variables;
@@ -47,7 +47,7 @@ final class Instances implements AutoCloseable {
         processes.put(name, builder.start());
     }
 
-    /** Waits until all instances serve and are registered, and returns each one's port. */
+    /** Waits until all instances are serving and registered, and returns their ports by name. */
     Map<String, Integer> awaitReady() throws IOException {
         Map<String, Integer> ports = new LinkedHashMap<>();
         for (Map.Entry<String, Process> started : processes.entrySet()) {
@@ -59,7 +59,7 @@ final class Instances implements AutoCloseable {
             }
             if (line == null) {
                 throw new IOException("instance " + started.getKey()
-                        + " ended before it was ready (expected: a line \"ready\"); what it said stands above");
+                        + " exited before it was ready (expected: a line \"ready\"); see its output above");
             }
             ports.put(started.getKey(), Integer.parseInt(line.substring(line.lastIndexOf(' ') + 1)));
         }
@@ -70,7 +70,7 @@ final class Instances implements AutoCloseable {
         return process(name).pid();
     }
 
-    /** Kills an instance as {@code kill -9} does: it says goodbye to nobody. */
+    /** Kills an instance with SIGKILL, so that it cannot deregister. */
     void kill(String name) {
         process(name).destroyForcibly();
     }

@@ -14,8 +14,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /**
- * One instance of the service {@code payments}, as a process of its own: serves HTTP, keeps itself registered, and charges
- * the fee that the configuration meant for it says.
+ * A process that runs one instance of the demo service {@code payments}. It serves HTTP, keeps itself registered, and
+ * charges the fee from its version of the configuration.
  */
 public final class PaymentsProcess {
     static final String SERVICE = "payments";
@@ -24,9 +24,9 @@ public final class PaymentsProcess {
     private PaymentsProcess() {}
 
     /**
-     * Runs until the process is ended.
+     * Runs until standard input is closed or the process is killed.
      *
-     * @param arguments endpoints of the cluster, namespace, name of the instance, zone, configuration entry
+     * @param arguments the cluster's endpoints, the namespace, the instance name, the zone and the configuration entry
      */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         String name = arguments[2];
@@ -45,7 +45,7 @@ public final class PaymentsProcess {
                         .open()) {
             if (!config.await(Duration.ofSeconds(30))) {
                 throw new IllegalStateException(
-                        "configuration: " + entry + " did not come within 30 s (expected: a cluster that answers)");
+                        "configuration: " + entry + " was not received within 30 s (expected: a reachable cluster)");
             }
             http.createContext("/charge", exchange -> charge(exchange, name, config, entry));
             http.start();
@@ -58,9 +58,9 @@ public final class PaymentsProcess {
                             .deregisterAfter(Duration.ofSeconds(10)))
                     .join();
             System.out.println("ready " + name + " " + http.getAddress().getPort());
-            // Ends with the demo, also if that is killed: its end of the pipe closes.
+            // The pipe closes when the demo exits or is killed, and this process then exits too.
             while (System.in.read() >= 0) {
-                // Nothing is said on it.
+                // The demo writes nothing to the pipe.
             }
             registered.close();
         } finally {

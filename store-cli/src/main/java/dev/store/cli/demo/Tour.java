@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 
-/** The stations of the tour, one after the other. Each shows something and stops the tour if it is not so. */
+/** The steps of the demo. Each step shows one feature, and fails if the result is not as expected. */
 final class Tour {
     static final String ENTRY = "payments/fees.yaml";
     private static final String LOCK = "payments/settlement";
@@ -43,10 +43,10 @@ final class Tour {
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
 
     /**
-     * Prepares the tour.
+     * Prepares the demo.
      *
-     * @param store a client in the namespace of the tour
-     * @param out where it is told
+     * @param store a client in the demo's namespace
+     * @param out receives the demo's output
      */
     Tour(StoreClient store, Instances instances, PrintWriter out) {
         this.store = store;
@@ -54,7 +54,7 @@ final class Tour {
         this.out = out;
     }
 
-    /** Walks all of it. */
+    /** Runs all steps. */
     void walk() throws IOException, InterruptedException {
         publish("fee: 2.9 %");
         startInstances();
@@ -67,11 +67,11 @@ final class Tour {
             releaseGradually(payments);
         }
         contend();
-        say("Done. docs/guides/services.md, configuration.md and locks.md have all of it, to be tried by hand.");
+        say("Done. To try these features yourself, see services.md, configuration.md and locks.md in docs/guides.");
     }
 
     private void startInstances() throws IOException {
-        title("Three instances of payments register, each a process of its own");
+        title("Three instances of payments register, each in a separate process");
         instances.start("payments-1", "a", ENTRY);
         instances.start("payments-2", "a", ENTRY);
         instances.start("payments-3", "b", ENTRY);
@@ -87,17 +87,17 @@ final class Tour {
     }
 
     private void balance(ServiceBalancer payments) {
-        title("A caller spreads its load over them");
+        title("A client balances its calls across them");
         Map<String, Integer> answers = new TreeMap<>();
         for (int i = 0; i < 9; i++) {
             answers.merge(call(payments), 1, Integer::sum);
         }
         answers.forEach((answer, times) -> say("  " + times + " x " + answer));
-        require(answers.size() == 3, "answers of three instances, but there are " + answers);
+        require(answers.size() == 3, "responses from three instances, but there are " + answers);
     }
 
     private void killOne(ServiceBalancer payments) throws InterruptedException {
-        title("payments-2 is killed (kill -9), and leaves");
+        title("payments-2 is killed (kill -9) and stops receiving calls");
         instances.kill("payments-2");
         int failed = 0;
         for (int i = 0; i < 20; i++) {
@@ -107,10 +107,10 @@ final class Tour {
                 failed++;
             }
         }
-        say("  of the next 20 calls " + failed + " met the dead one, until the caller left it out");
+        say("  of the next 20 calls, " + failed + " reached the dead instance before the client ejected it");
         await("payments-2 critical", () -> health("payments-2") != Health.PASSING);
-        say("  its heartbeats missed for " + PaymentsProcess.TIME_TO_LIVE.toSeconds() + " s: " + health("payments-2")
-                + ", and callers are told");
+        say("  no heartbeat for " + PaymentsProcess.TIME_TO_LIVE.toSeconds() + " s: " + health("payments-2")
+                + ", and clients are notified");
     }
 
     private Health health(String id) {
@@ -122,7 +122,7 @@ final class Tour {
     }
 
     private void changeLive(ServiceBalancer payments) throws InterruptedException {
-        title("A change of the configuration reaches them without a restart");
+        title("A configuration change reaches them without a restart");
         long version = publish("fee: 2.4 %");
         say("  published " + ENTRY + " version " + version);
         await("both charge 2.4 %", () -> everyone(payments).equals("payments-1 2.4 %, payments-3 2.4 %"));
@@ -130,21 +130,21 @@ final class Tour {
     }
 
     private void releaseGradually(ServiceBalancer payments) throws InterruptedException {
-        title("A new version goes to zone b first (gray release), then to all");
+        title("A new version goes to zone b first (canary release), then to all instances");
         store.config()
                 .startGray(Draft.of(ENTRY, "fee: 1.9 %").as(ConfigFormat.YAML), GrayRule.label("zone", "b"))
                 .join();
         Receipts receipts = store.config().awaitReceipts(ENTRY, PATIENCE).join();
-        require(receipts.complete(), "all subscribers to run what is meant for them, but " + receipts);
+        require(receipts.complete(), "all subscribers to run their target version, but " + receipts);
         await("only zone b charges 1.9 %", () -> everyone(payments).equals("payments-1 2.4 %, payments-3 1.9 %"));
-        say("  gray:     " + everyone(payments) + "  (all have confirmed)");
+        say("  canary:   " + everyone(payments) + "  (acknowledged by all)");
         long version = store.config().promoteGray(ENTRY).join();
         await("all charge 1.9 %", () -> everyone(payments).equals("payments-1 1.9 %, payments-3 1.9 %"));
         say("  promoted: " + everyone(payments) + "  (version " + version + ")");
     }
 
     private void contend() {
-        title("Two workers contend for a lock; its tokens rise, and a stale one is refused");
+        title("Two workers compete for a lock; fencing tokens increase, and a stale token is rejected");
         LockClient locks = store.locks();
         HeldLock first = locks.lock(LOCK).join();
         say("  worker A holds " + LOCK + " with token " + first.token());
@@ -152,19 +152,19 @@ final class Tour {
         store.kv()
                 .txn(Op.txn().requireLock(LOCK, first.token()).then(Op.put("settled", "by A")))
                 .join();
-        say("  worker A writes under its token; worker B waits");
+        say("  worker A writes with its token; worker B waits");
         first.unlock().join();
         HeldLock second = waiting.join();
-        say("  worker A unlocks; worker B is woken with token " + second.token());
+        say("  worker A unlocks; worker B acquires the lock with token " + second.token());
         require(second.token() > first.token(), "a greater token");
         try {
             store.kv()
                     .txn(Op.txn().requireLock(LOCK, first.token()).then(Op.put("settled", "by A, too late")))
                     .join();
-            require(false, "the write under the old token to be refused");
+            require(false, "the write with the old token to be rejected");
         } catch (CompletionException e) {
             require(GrpcErrors.fromGrpc(e).code() == ErrorCode.LOCK_NOT_HELD, "LOCK_NOT_HELD, but it was " + e);
-            say("  worker A writes once more under its old token: refused (LOCK_NOT_HELD)");
+            say("  worker A writes again with its old token: rejected (LOCK_NOT_HELD)");
         }
         second.unlock().join();
     }
@@ -177,7 +177,7 @@ final class Tour {
                 .version();
     }
 
-    /** What each living instance charges, in order of name. */
+    /** Returns the fee of each live instance, ordered by name. */
     private String everyone(ServiceBalancer payments) {
         Map<String, String> fees = new TreeMap<>();
         for (int i = 0; i < 8; i++) {
@@ -185,7 +185,7 @@ final class Tour {
                 String answer = call(payments);
                 fees.put(answer.substring(0, answer.indexOf(' ')), answer.substring(answer.indexOf(" of ") + 4));
             } catch (CallFailed e) {
-                // The dead one, before the caller left it out: it charges nothing.
+                // The call reached the dead instance before the client ejected it.
             }
         }
         StringBuilder text = new StringBuilder();
@@ -226,7 +226,7 @@ final class Tour {
 
     private static void require(boolean holds, String expected) {
         if (!holds) {
-            throw new IllegalStateException("the tour expected " + expected);
+            throw new IllegalStateException("the demo expected " + expected);
         }
     }
 
@@ -240,12 +240,12 @@ final class Tour {
         out.flush();
     }
 
-    /** A call that an instance did not answer. */
+    /** Thrown when an instance does not respond to a call. */
     private static final class CallFailed extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         CallFailed(String instance, Exception cause) {
-            super("instance " + instance + " did not answer: " + cause, cause);
+            super("instance " + instance + " did not respond: " + cause, cause);
         }
     }
 }

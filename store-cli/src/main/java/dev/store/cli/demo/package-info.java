@@ -1,4 +1,4 @@
-/** A tour of what Store is for: a small payment system of real processes on a running cluster. */
+/** The {@code store demo} command, which runs a small payment system of real processes against a running cluster. */
 @NullMarked
 package dev.store.cli.demo;
 

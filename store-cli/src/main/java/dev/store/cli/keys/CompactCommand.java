@@ -14,22 +14,23 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store compact} command: compact the history up to a revision. */
 @Command(
         name = "compact",
-        header = "Forget history up to a revision.",
+        header = "Compact the history up to a revision.",
         description = {
-            "Versions that were overwritten or deleted at or before REVISION can no longer be read or watched from.",
-            "The state at REVISION itself stays readable."
+            "Versions that were overwritten or deleted at or before REVISION can no longer be read or watched.",
+            "The state at REVISION itself remains readable."
         },
         footer = {"", "Examples:", "  store compact 1200", "  store compact 1200 --physical --timeout 1m"})
 public final class CompactCommand extends CallCommand {
-    @Parameters(index = "0", paramLabel = "REVISION", description = "The revision.")
+    @Parameters(index = "0", paramLabel = "REVISION", description = "The oldest revision to keep.")
     long revision;
 
     @Option(
             names = "--physical",
             order = 1,
-            description = "Wait until the member asked has also removed what is forgotten from its files.")
+            description = "Wait until the contacted member has also removed the compacted data from its files.")
     boolean physical;
 
     public CompactCommand(Context context) {

@@ -25,20 +25,22 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/** The {@code store del} command: delete keys. */
 @Command(
         name = "del",
         aliases = "delete",
         header = "Delete keys.",
         description = {
-            "Deletes KEY, the keys from KEY up to END (not included), or as the flags say, all at one revision.",
-            "More than 100,000 keys are deleted in parts, each at a revision of its own.",
-            "Deleting nothing is no error."
+            "Atomically deletes KEY, the keys from KEY up to END (exclusive), or the keys that the"
+                    + " options select.",
+            "More than 100,000 keys are deleted in batches, each at a separate revision.",
+            "It is not an error if no key matches."
         },
         footer = {
             "",
             "Examples:",
             "  store del greeting",
-            "  store del config/old/ --prefix --prev     and print what was deleted",
+            "  store del config/old/ --prefix --prev     also prints what was deleted",
             "  store del a c                             keys from a up to, not including, c",
             "  store del --all                           every key of the namespace"
         })
@@ -46,17 +48,17 @@ public final class DelCommand extends CallCommand {
     @Mixin
     final KeyArguments keys = new KeyArguments.Optional();
 
-    @Option(names = "--all", order = 3, description = "Every key of the namespace.")
+    @Option(names = "--all", order = 3, description = "Delete every key of the namespace.")
     boolean all;
 
-    @Option(names = "--prev", order = 4, description = "Also print the entries that were deleted.")
+    @Option(names = "--prev", order = 4, description = "Also print the deleted keys and values.")
     boolean previous;
 
     @Option(
             names = "--require-lock",
             paramLabel = "NAME:TOKEN",
             order = 5,
-            description = "Only while this lock is held under this token (exit code 5 if not).")
+            description = "Fail with exit code 5 unless this lock is held with this fencing token.")
     List<String> requiredLocks = new ArrayList<>();
 
     public DelCommand(Context context) {
@@ -118,7 +120,7 @@ public final class DelCommand extends CallCommand {
     }
 
     private DeleteResponse inParts(Calls calls, DeleteRequest request) {
-        context.err().println("store: too many keys to be deleted at one revision; deleting them in parts");
+        context.err().println("store: too many keys to delete at one revision; deleting them in batches");
         return new DeletionInParts(calls, request, this::tell).run();
     }
 
@@ -133,7 +135,7 @@ public final class DelCommand extends CallCommand {
         String key = keys.key();
         if (all) {
             if (key != null || keys.many()) {
-                throw new IllegalArgumentException("--all: given with other keys (expected: alone)");
+                throw new IllegalArgumentException("--all: combined with other keys (expected: --all alone)");
             }
             return KeySelector.newBuilder().setPrefix(ByteString.EMPTY).build();
         }

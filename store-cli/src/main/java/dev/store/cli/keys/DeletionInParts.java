@@ -17,9 +17,11 @@ import dev.store.cli.call.Methods;
 import dev.store.cli.command.OperationIds;
 import java.util.function.LongConsumer;
 
-/** Deletes more keys than one change may have: in the order of keys, a part at a time, each at a revision of its own. */
+/**
+ * Deletes more keys than one write may change. It deletes them in batches in key order, each at a separate revision.
+ */
 final class DeletionInParts {
-    /** Members take more at once, but nobody else can write until they are done, which may be seconds. */
+    /** Members accept larger deletes, but those can block all other writes for seconds. */
     static final int MOST_AT_ONCE = 100_000;
 
     private final Calls calls;
@@ -27,8 +29,10 @@ final class DeletionInParts {
     private final LongConsumer progress;
 
     /**
-     * @param whole what was too large to be deleted at once
-     * @param progress is told how many keys are deleted so far
+     * Prepares a batched delete.
+     *
+     * @param whole the request that is too large for one write
+     * @param progress receives the number of keys deleted so far
      */
     DeletionInParts(Calls calls, DeleteRequest whole, LongConsumer progress) {
         this.calls = calls;
@@ -36,7 +40,7 @@ final class DeletionInParts {
         this.progress = progress;
     }
 
-    /** How many keys a deletion means; 0 from a member that does not count. */
+    /** Returns how many keys the request would delete, or 0 if the member does not support counting. */
     static long count(Calls calls, DeleteRequest deletion) {
         try {
             RangeRequest request = RangeRequest.newBuilder()
@@ -54,15 +58,15 @@ final class DeletionInParts {
         }
     }
 
-    /** The last answer, with the number of all deleted keys. */
+    /** Deletes all batches, and returns the last response with the total number of deleted keys. */
     DeleteResponse run() {
         KeySpan span = span(whole.getDelete().getKeys());
         ByteString from = span.getStart();
         long deleted = 0;
         while (true) {
             RangeResult page = page(from, span.getEnd());
-            // A part ends before the last key of its page, as a bound may not be longer than a key: the next begins
-            // there.
+            // A bound may not be longer than a key, so a batch stops before the last key of its page. The next batch
+            // starts at that key.
             ByteString to =
                     page.getMore() ? page.getEntries(page.getEntriesCount() - 1).getKey() : span.getEnd();
             DeleteResponse answer = calls.unary(
@@ -110,7 +114,7 @@ final class DeletionInParts {
                 : keys.getSpan();
     }
 
-    /** The first key after all that start with a prefix; empty if there is none. */
+    /** Returns the first key after all keys with this prefix, or an empty key if there is none. */
     private static ByteString successor(ByteString prefix) {
         int size = prefix.size();
         while (size > 0 && prefix.byteAt(size - 1) == (byte) 0xff) {

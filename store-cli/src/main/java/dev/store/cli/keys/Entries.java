@@ -7,11 +7,11 @@ import dev.store.cli.print.Table;
 import dev.store.cli.print.Text;
 import java.time.Instant;
 
-/** How entries look. */
+/** Formats key-value pairs as text, table rows and JSON. */
 public final class Entries {
     private Entries() {}
 
-    /** The fields of an entry, inside an object that is open. */
+    /** Writes the fields of a key-value pair into the current JSON object. */
     public static void fields(Json json, KeyValue entry, boolean withValue) {
         json.bytes("key", entry.getKey());
         if (withValue) {
@@ -26,14 +26,14 @@ public final class Entries {
                 .field("modified_by", by(entry));
     }
 
-    /** An entry as an object that is a field. */
+    /** Writes a key-value pair as a named JSON object. */
     public static void object(Json json, String name, KeyValue entry) {
         json.object(name);
         fields(json, entry, true);
         json.endObject();
     }
 
-    /** Everything about an entry, one fact on a line. */
+    /** Formats a key-value pair with its metadata, one field per line. */
     static String sheet(KeyValue entry) {
         Table table = new Table(1, "", "");
         table.row("key", Text.line(entry.getKey()));
@@ -78,8 +78,8 @@ public final class Entries {
     }
 
     /**
-     * A value for the screen or a pipe. A screen gets no control characters but line ends and tabs: who writes a value
-     * must not steer the terminal of who reads it.
+     * Prepares a value for output. On a terminal, control characters other than newlines and tabs are escaped, so that
+     * a stored value cannot inject escape sequences.
      */
     static ByteString shown(ByteString value, boolean onScreen) {
         if (!onScreen) {

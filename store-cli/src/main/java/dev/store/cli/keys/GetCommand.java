@@ -17,20 +17,22 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/** The {@code store get} command: print the value of a key. */
 @Command(
         name = "get",
         header = "Print the value of a key.",
         description = {
-            "Prints the value and a line end; with --prefix, --from-key or END the keys as `store range` does.",
-            "Exit code 1 if the key does not exist."
+            "Prints the value and a newline. With --prefix, --from-key or END, lists the keys like"
+                    + " `store range`.",
+            "The exit code is 1 if the key does not exist."
         },
         footer = {
             "",
             "Examples:",
             "  store get greeting                       the value",
-            "  store get greeting --long                and what is known about it",
+            "  store get greeting --long                the value and its metadata",
             "  store get greeting --rev 17              as it was at revision 17",
-            "  store get photo --print-value-only >f    exactly the bytes, nothing added",
+            "  store get photo --print-value-only >f    the exact bytes",
             "  store get config/ --prefix               all keys that start with config/",
             "  store get greeting -o json | jq .entry.value"
         })
@@ -47,7 +49,7 @@ public final class GetCommand extends CallCommand {
     @Option(
             names = "--print-value-only",
             order = 30,
-            description = "Print the bytes of the value as they are, without a line end after it.")
+            description = "Print the exact bytes of the value, without a trailing newline.")
     boolean printValueOnly;
 
     public GetCommand(Context context) {

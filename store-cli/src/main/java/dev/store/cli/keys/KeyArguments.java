@@ -10,21 +10,21 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Which keys a command means: {@code KEY}, {@code KEY END}, {@code KEY --prefix} or {@code KEY --from-key}. */
+/** The arguments that select keys: {@code KEY}, {@code KEY END}, {@code KEY --prefix} or {@code KEY --from-key}. */
 public abstract class KeyArguments implements FastOptions {
-    @Parameters(index = "1", arity = "0..1", paramLabel = "END", description = "First key no longer meant.")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "END", description = "End of the key range (exclusive).")
     @Nullable
     String end;
 
-    @Option(names = "--prefix", order = 1, description = "All keys that start with KEY.")
+    @Option(names = "--prefix", order = 1, description = "Select all keys that start with KEY.")
     boolean prefix;
 
-    @Option(names = "--from-key", order = 2, description = "KEY and all keys after it.")
+    @Option(names = "--from-key", order = 2, description = "Select KEY and all keys after it.")
     boolean fromKey;
 
-    /** For commands that need a KEY. */
+    /** The variant for commands that require KEY. */
     static final class Required extends KeyArguments {
-        @Parameters(index = "0", paramLabel = "KEY", description = "The key, or the first key.")
+        @Parameters(index = "0", paramLabel = "KEY", description = "The key, or the start of the key range.")
         String key = "";
 
         @Override
@@ -38,9 +38,9 @@ public abstract class KeyArguments implements FastOptions {
         }
     }
 
-    /** For commands that can do without a KEY. */
+    /** The variant for commands in which KEY is optional. */
     static final class Optional extends KeyArguments {
-        @Parameters(index = "0", arity = "0..1", paramLabel = "KEY", description = "The key, or the first key.")
+        @Parameters(index = "0", arity = "0..1", paramLabel = "KEY", description = "The key, or the start of the key range.")
         @Nullable
         String key;
 
@@ -60,12 +60,12 @@ public abstract class KeyArguments implements FastOptions {
 
     abstract void key(String typed);
 
-    /** Whether more than one key may be meant. */
+    /** Returns whether the arguments can select more than one key. */
     final boolean many() {
         return prefix || fromKey || end != null;
     }
 
-    /** The keys; every key of the namespace if none is named. */
+    /** Returns the selected keys. Without KEY, that is every key of the namespace. */
     final KeySelector selector() {
         String key = key();
         return key == null
@@ -73,7 +73,7 @@ public abstract class KeyArguments implements FastOptions {
                 : selector(Input.bytes(key), prefix, fromKey, end == null ? null : Input.bytes(end));
     }
 
-    /** The keys that these say together; at most one of prefix, fromKey and end may do so. */
+    /** Builds a selector. At most one of {@code prefix}, {@code fromKey} and {@code end} may be set. */
     public static KeySelector selector(ByteString key, boolean prefix, boolean fromKey, @Nullable ByteString end) {
         if ((prefix ? 1 : 0) + (fromKey ? 1 : 0) + (end == null ? 0 : 1) > 1) {
             throw new IllegalArgumentException("keys: more than one of --prefix, --from-key and END (expected: one)");
@@ -91,9 +91,9 @@ public abstract class KeyArguments implements FastOptions {
             throw new IllegalArgumentException("END: \"\" (expected: a key after KEY, or --from-key)");
         }
         if (ByteString.unsignedLexicographicalComparator().compare(key, end) >= 0) {
-            // Most often a key with a blank in it.
+            // The usual cause is an unquoted key that contains a space.
             throw new IllegalArgumentException("END: \"" + Text.line(end) + "\" (expected: a key after \""
-                    + Text.line(key) + "\", up to which all are meant; a key that holds blanks stands in quotes)");
+                    + Text.line(key) + "\" as the end of the range; quote a key that contains spaces)");
         }
         return selector.setSpan(KeySpan.newBuilder().setStart(key).setEnd(end)).build();
     }

@@ -23,12 +23,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store put} command: set the value of a key. */
 @Command(
         name = "put",
-        header = "Store a value under a key.",
+        header = "Set the value of a key.",
         description = {
-            "The value is the argument VALUE, the content of a file, or standard input (-). Prints the revision at",
-            "which it took effect. A value that starts with a dash goes after --."
+            "The value comes from the argument VALUE, a file, or standard input (-). Prints the revision"
+                    + " of the write.",
+            "Put -- before a value that starts with a dash."
         },
         footer = {
             "",
@@ -38,7 +40,7 @@ import picocli.CommandLine.Parameters;
             "  echo hello | store put greeting -",
             "  store put service/a 10.0.0.1 --lease 1234",
             "  store put greeting -- -5",
-            "  store put queue/ job --sequential         keys that sort as they were put",
+            "  store put queue/ job --sequential         keys sort in creation order",
             "  store put total 7 --require-lock \"$STORE_LOCK_NAME:$STORE_LOCK_TOKEN\""
         })
 public final class PutCommand extends CallCommand {
@@ -53,7 +55,7 @@ public final class PutCommand extends CallCommand {
             names = {"-f", "--file"},
             paramLabel = "FILE",
             order = 1,
-            description = "Take the value from a file; - is standard input.")
+            description = "Read the value from a file; - for standard input.")
     @Nullable
     String file;
 
@@ -61,16 +63,16 @@ public final class PutCommand extends CallCommand {
             names = "--lease",
             paramLabel = "ID",
             order = 2,
-            description = "Attach the key to a lease: it is deleted when the lease ends.")
+            description = "Attach the key to a lease. The key is deleted when the lease expires or is revoked.")
     long lease;
 
-    @Option(names = "--prev", order = 3, description = "Also print the entry as it was before.")
+    @Option(names = "--prev", order = 3, description = "Also print the previous value and its metadata.")
     boolean previous;
 
-    @Option(names = "--keep-value", order = 4, description = "Keep the present value and change only the lease.")
+    @Option(names = "--keep-value", order = 4, description = "Keep the current value and change only the lease.")
     boolean keepValue;
 
-    @Option(names = "--keep-lease", order = 5, description = "Keep the present lease and change only the value.")
+    @Option(names = "--keep-lease", order = 5, description = "Keep the current lease and change only the value.")
     boolean keepLease;
 
     @Option(
@@ -83,7 +85,7 @@ public final class PutCommand extends CallCommand {
             names = "--require-lock",
             paramLabel = "NAME:TOKEN",
             order = 7,
-            description = "Only while this lock is held under this token (exit code 5 if not).")
+            description = "Fail with exit code 5 unless this lock is held with this fencing token.")
     List<String> requiredLocks = new ArrayList<>();
 
     public PutCommand(Context context) {

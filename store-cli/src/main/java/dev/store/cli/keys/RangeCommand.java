@@ -9,12 +9,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/** The {@code store range} command: list keys and their values. */
 @Command(
         name = "range",
         header = "List keys and their values.",
         description = {
-            "Lists the keys from KEY up to END (not included), or as the flags say; without any, every key of the",
-            "namespace. All of them as they were at one revision."
+            "Lists the keys from KEY up to END (exclusive), or the keys that the options select. Without"
+                    + " arguments, lists every key of the namespace.",
+            "All keys are read at the same revision."
         },
         footer = {
             "",
@@ -23,8 +25,8 @@ import picocli.CommandLine.Option;
             "  store range config/ --prefix              all keys that start with config/",
             "  store range a c                           keys from a up to, not including, c",
             "  store range --keys-only --sort-by mod --order descend --limit 10",
-            "                                            the ten keys changed last",
-            "  store range config/ --prefix --count-only how many there are"
+            "                                            the ten most recently changed keys",
+            "  store range config/ --prefix --count-only the number of matching keys"
         })
 public final class RangeCommand extends CallCommand {
     @Mixin
@@ -39,7 +41,7 @@ public final class RangeCommand extends CallCommand {
     @Option(
             names = "--print-value-only",
             order = 30,
-            description = "Print only the values, each followed by a line end.")
+            description = "Print only the values, each followed by a newline.")
     boolean printValueOnly;
 
     public RangeCommand(Context context) {

@@ -7,22 +7,22 @@ import dev.store.cli.command.FastNumbers;
 import dev.store.cli.command.FastOptions;
 import picocli.CommandLine.Option;
 
-/** What of the keys is wanted, and in which order. */
+/** The options that filter, sort and limit a range read. */
 final class RangeFlags implements FastOptions {
     @Option(
             names = "--rev",
             paramLabel = "REVISION",
             order = 3,
-            description = "Read as it was at this revision; it must not be compacted.")
+            description = "Read at this past revision, which must not be compacted.")
     long revision;
 
     @Option(names = "--limit", paramLabel = "N", order = 4, description = "Print at most N keys. Default: all.")
     long limit;
 
-    @Option(names = "--keys-only", order = 5, description = "Leave the values out.")
+    @Option(names = "--keys-only", order = 5, description = "Print only the keys.")
     boolean keysOnly;
 
-    @Option(names = "--count-only", order = 6, description = "Print only how many keys there are.")
+    @Option(names = "--count-only", order = 6, description = "Print only the number of keys.")
     boolean countOnly;
 
     @Option(
@@ -44,7 +44,7 @@ final class RangeFlags implements FastOptions {
             paramLabel = "ORDER",
             defaultValue = "ascend",
             order = 9,
-            description = "${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
+            description = "Sort order: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
     Direction order = Direction.ascend;
 
     @Option(
@@ -75,7 +75,7 @@ final class RangeFlags implements FastOptions {
             description = "Only keys created at this revision or earlier.")
     long maxCreateRevision;
 
-    /** What to sort by. The names are what users type. */
+    /** The sort fields. The constant names are the command-line values. */
     enum SortField {
         key(SortTarget.SORT_TARGET_KEY),
         version(SortTarget.SORT_TARGET_VERSION),
@@ -90,18 +90,18 @@ final class RangeFlags implements FastOptions {
         }
     }
 
-    /** Which way to sort. The names are what users type. */
+    /** The sort orders. The constant names are the command-line values. */
     enum Direction {
         ascend,
         descend
     }
 
-    /** Whether only a range can answer, though one key is meant. */
+    /** Returns whether the options require a range request even for a single key. */
     boolean needsRange() {
         return keysOnly || countOnly || filters();
     }
 
-    /** Whether the whole result must come in one answer, because another order than that of keys has no pages. */
+    /** Returns whether the result must fit one response. Only results in key order can be paginated. */
     boolean sorted() {
         return sortBy != SortField.key;
     }
@@ -110,7 +110,7 @@ final class RangeFlags implements FastOptions {
         return minModRevision != 0 || maxModRevision != 0 || minCreateRevision != 0 || maxCreateRevision != 0;
     }
 
-    /** All but the keys, the limit and the continuation. */
+    /** Returns a request with all fields set except the keys, the limit and the continuation. */
     Range.Builder toRange() {
         return Range.newBuilder()
                 .setRevision(revision)

@@ -9,7 +9,7 @@ import dev.store.cli.print.Text;
 import java.io.IOException;
 import java.util.List;
 
-/** Prints many entries as they come. */
+/** Prints the pages of a range read as they arrive. */
 final class RangePrinter {
     private static final int FLUSH_CHARACTERS = 64 * 1024;
 
@@ -29,7 +29,7 @@ final class RangePrinter {
         this.table = Entries.table(!flags.keysOnly, flags.detailed);
     }
 
-    /** Begins with the revision that is read. */
+    /** Starts the output with the revision of the read. */
     void begin(long revision) {
         if (inJson) {
             json.object().field("revision", revision);
@@ -69,7 +69,7 @@ final class RangePrinter {
             for (KeyValue entry : entries) {
                 Entries.row(table, entry, withValues, flags.detailed);
             }
-            // Bare keys are a list to work on, not a table.
+            // Print bare keys without a heading, so that scripts can use them as a list.
             boolean heading = !headed && (withValues || flags.detailed);
             context.print(
                     table.render(context.terminal().out() ? context.terminal().columns() : 0, heading));
@@ -90,7 +90,7 @@ final class RangePrinter {
         if (printed == 0) {
             context.err().println("store: no keys");
         } else if (more && context.terminal().err()) {
-            context.err().println("… and more; this is the first " + Text.count(printed, "key", "keys"));
+            context.err().println("… more keys exist; showing the first " + Text.count(printed, "key", "keys"));
         }
     }
 }

@@ -34,7 +34,8 @@ final class RangeRead {
         long printed = 0;
         boolean begun = false;
         while (true) {
-            // A continuation wants the request as it was, so the limit of a page never changes; the last page is cut.
+            // A continuation requires an unchanged request, so the page limit is constant and the last page is
+            // truncated here.
             RangeResult page = page(range.setLimit(Math.min(flags.limit, Limits.PAGE_ENTRIES)));
             if (!begun) {
                 begun = true;

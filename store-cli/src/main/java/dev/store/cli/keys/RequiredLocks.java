@@ -5,14 +5,14 @@ import dev.store.cli.command.FastNumbers;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads {@code --require-lock NAME:TOKEN}. */
+/** Parses {@code --require-lock NAME:TOKEN} into fencing conditions. */
 public final class RequiredLocks {
     private RequiredLocks() {}
 
     public static List<LockGuard> parse(List<String> options) {
         List<LockGuard> guards = new ArrayList<>();
         for (String option : options) {
-            // Names may hold colons; tokens do not.
+            // A name may contain colons, but a token cannot.
             int colon = option.lastIndexOf(':');
             String token = option.substring(colon + 1);
             if (colon < 1 || !FastNumbers.isLong(token)) {

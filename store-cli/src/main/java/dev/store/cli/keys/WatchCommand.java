@@ -19,19 +19,21 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/** The {@code store watch} command: watch keys and print each change. */
 @Command(
         name = "watch",
-        header = "Print every change of keys as it happens.",
+        header = "Watch keys and print each change.",
         description = {
-            "Prints each change once, in order and without a gap, also when members fail meanwhile, until ^C (exit",
-            "code 130). With -o json each event is one document on one line."
+            "Prints each change exactly once, in order and without gaps, even when members fail. Runs"
+                    + " until Ctrl-C (exit code 130).",
+            "With -o json, each event is one document on one line."
         },
         footer = {
             "",
             "Examples:",
             "  store watch greeting",
-            "  store watch config/ --prefix --snapshot   the present entries first",
-            "  store watch config/ --prefix --rev 1200   changes since revision 1200, then what follows",
+            "  store watch config/ --prefix --snapshot   prints the current keys first",
+            "  store watch config/ --prefix --rev 1200   starts at revision 1200",
             "  store watch config/ --prefix -o json | while read -r event; do …; done",
             "  store watch ready --limit 1               waits for one change"
         })
@@ -43,30 +45,30 @@ public final class WatchCommand extends StreamCommand {
             names = {"--rev", "--from"},
             paramLabel = "REVISION",
             order = 3,
-            description = "First revision whose changes are wanted. Default: the next one.")
+            description = "Start at this revision. Default: the next revision.")
     long from;
 
-    @Option(names = "--snapshot", order = 4, description = "Print the entries that exist now, then every change.")
+    @Option(names = "--snapshot", order = 4, description = "Print the current keys and values first.")
     boolean snapshot;
 
-    @Option(names = "--prev", order = 5, description = "Also print the entry as it was before each change.")
+    @Option(names = "--prev", order = 5, description = "Also print the previous value of each change.")
     boolean previous;
 
-    @Option(names = "--no-put", order = 6, description = "Leave puts out.")
+    @Option(names = "--no-put", order = 6, description = "Omit puts.")
     boolean noPut;
 
-    @Option(names = "--no-delete", order = 7, description = "Leave deletions out.")
+    @Option(names = "--no-delete", order = 7, description = "Omit deletes.")
     boolean noDelete;
 
     @Option(
             names = "--progress",
             paramLabel = "TIME",
             order = 8,
-            description = "Also print the revision reached when nothing happened for this long, as in 10s.")
+            description = "Print the current revision after this much time without changes, such as 10s.")
     @Nullable
     String progress;
 
-    @Option(names = "--limit", paramLabel = "N", order = 9, description = "End after N changes, with exit code 0.")
+    @Option(names = "--limit", paramLabel = "N", order = 9, description = "Exit with code 0 after N changes.")
     long limit;
 
     public WatchCommand(Context context) {
@@ -84,10 +86,10 @@ public final class WatchCommand extends StreamCommand {
                         ? cause
                         : new StoreException(
                                 ErrorCode.DEADLINE_EXCEEDED,
-                                "no member began the watch within " + cluster.timeoutMillis() + " ms");
+                                "no member accepted the watch within " + cluster.timeoutMillis() + " ms");
             }
             if (context.terminal().err() && !cluster.json()) {
-                context.err().println("watching; ^C ends it");
+                context.err().println("watching; press Ctrl-C to stop");
             }
             watch.closed().join();
             return ExitCode.OK;
@@ -132,7 +134,7 @@ public final class WatchCommand extends StreamCommand {
     }
 
     private Keys selection() {
-        // Also judges the flags.
+        // This call also validates the options.
         var selector = keys.selector();
         return switch (selector.getKindCase()) {
             case KEY -> Keys.of(Bytes.of(selector.getKey()));

@@ -17,7 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Prints what a watch tells, at once. Called by one thread at a time. */
+/** Prints the events of a watch as they arrive. Called by one thread at a time. */
 final class WatchPrinter implements WatchListener {
     private static final int REVISION_WIDTH = 8;
 
@@ -33,8 +33,10 @@ final class WatchPrinter implements WatchListener {
     private volatile @Nullable IOException outputFailure;
 
     /**
-     * @param withProgress whether progress was asked for
-     * @param limit number of changes after which the watch is closed; 0 for none
+     * Creates a printer.
+     *
+     * @param withProgress whether to print progress notifications
+     * @param limit the number of changes after which the watch is closed; 0 for no limit
      */
     WatchPrinter(Context context, boolean inJson, boolean withProgress, long limit) {
         this.context = context;
@@ -43,12 +45,12 @@ final class WatchPrinter implements WatchListener {
         this.limit = limit;
     }
 
-    /** Tells which watch to close in the end. */
+    /** Sets the watch to close when the limit is reached. */
     void attach(Watch started) {
         watch = started;
     }
 
-    /** Waits until the watch exists or has ended. */
+    /** Waits until the watch is created or closed. Returns false on timeout. */
     boolean awaitCreated(long timeoutMillis) {
         try {
             return begun.await(timeoutMillis, TimeUnit.MILLISECONDS);
@@ -94,7 +96,7 @@ final class WatchPrinter implements WatchListener {
 
     @Override
     public void onSnapshotComplete(long revision) {
-        mark("snapshot_complete", revision, "these are all entries; changes follow");
+        mark("snapshot_complete", revision, "end of snapshot; changes follow");
     }
 
     @Override
@@ -127,7 +129,7 @@ final class WatchPrinter implements WatchListener {
         closing = true;
         Watch open = watch;
         while (open == null) {
-            // The first event may come before the command has its hands on the watch.
+            // The first event may arrive before the command has attached the watch.
             Thread.onSpinWait();
             open = watch;
         }
@@ -136,14 +138,14 @@ final class WatchPrinter implements WatchListener {
 
     @Override
     public void onLagging(long behindRevision, long currentRevision) {
-        tell("this watch is slow: at revision " + behindRevision + " of " + currentRevision + "; nothing is lost");
+        tell("this watch is lagging: at revision " + behindRevision + " of " + currentRevision + "; no events are lost");
     }
 
     @Override
     public void onInterrupted(StoreException cause) {
         interruption = cause;
         if (begun.getCount() == 0) {
-            tell("connection lost, going on with the next member: " + cause.getMessage());
+            tell("connection lost, resuming on the next member: " + cause.getMessage());
         }
     }
 
@@ -204,7 +206,7 @@ final class WatchPrinter implements WatchListener {
             context.println(line);
             context.out().flush();
         } catch (IOException e) {
-            // Ends the watch; the command then tells why.
+            // The exception closes the watch, and the command then reports the cause.
             outputFailure = e;
             throw new UncheckedIOException(e);
         }

@@ -1,4 +1,7 @@
-/** Keys and their history: {@code store get}, {@code put}, {@code del}, {@code range}, {@code watch}, {@code compact}. */
+/**
+ * The key-value commands: {@code store get}, {@code put}, {@code del}, {@code range}, {@code watch} and
+ * {@code compact}.
+ */
 @NullMarked
 package dev.store.cli.keys;
 

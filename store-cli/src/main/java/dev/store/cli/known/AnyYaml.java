@@ -13,7 +13,7 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 
-/** Reads the file of contexts as people write it: comments, other quotes, lists of endpoints, JSON. */
+/** Parses a contexts file with a full YAML parser, which accepts comments, all quoting styles, lists and JSON. */
 final class AnyYaml {
     private static final Set<String> NODE_SECTIONS = Set.of(
             "access",
@@ -35,7 +35,11 @@ final class AnyYaml {
 
     private AnyYaml() {}
 
-    /** @throws IllegalArgumentException if it is no YAML, or not about contexts */
+    /**
+     * Parses the text of a contexts file.
+     *
+     * @throws IllegalArgumentException if the text is not YAML, or not a valid contexts file
+     */
     static KnownClusters read(String text) {
         Object document = load(text);
         if (document == null || "".equals(document)) {
@@ -67,7 +71,7 @@ final class AnyYaml {
     }
 
     private static @Nullable Object load(String text) {
-        // All values are texts: a token of digits is no number.
+        // Read all values as strings, so that a token of digits does not become a number.
         LoadSettings settings = LoadSettings.builder()
                 .setSchema(new FailsafeSchema())
                 // The parser gives an empty value this tag, which the schema does not have.
@@ -106,7 +110,7 @@ final class AnyYaml {
         if (value == null || "".equals(value)) {
             return Map.of();
         }
-        throw new IllegalArgumentException(where + ": no names with values (expected: NAME: VALUE on each line)");
+        throw new IllegalArgumentException(where + ": not a mapping (expected: NAME: VALUE on each line)");
     }
 
     private static String scalar(String where, Object value) {
@@ -116,7 +120,7 @@ final class AnyYaml {
             return String.join(",", texts);
         }
         if (value instanceof Map<?, ?>) {
-            throw new IllegalArgumentException(where + ": holds more names (expected: a text)");
+            throw new IllegalArgumentException(where + ": a nested mapping (expected: a string)");
         }
         String text = value == null ? "" : String.valueOf(value);
         return text.equals("null") || text.equals("~") ? "" : text;
@@ -124,6 +128,6 @@ final class AnyYaml {
 
     private static IllegalArgumentException unknown(String where, Object name, List<String> expected) {
         return new IllegalArgumentException(
-                "\"" + where + name + "\" means nothing (expected: " + String.join(", ", expected) + ")");
+                "\"" + where + name + "\" is an unknown key (expected: " + String.join(", ", expected) + ")");
     }
 }

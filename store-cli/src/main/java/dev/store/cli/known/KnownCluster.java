@@ -4,21 +4,21 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What is known of a cluster under one name; immutable. */
+/** The immutable settings of one context: a saved connection profile for a cluster. */
 public final class KnownCluster {
-    /** {@code HOST:PORT,…} of its members. */
+    /** The members, as {@code HOST:PORT,…}. */
     public static final String ENDPOINTS = "endpoints";
-    /** File with the authorities to trust, or {@code system}. */
+    /** The file of trusted CAs, or {@code system}. */
     public static final String CA = "ca";
-    /** File with the user's certificate. */
+    /** The file of the client certificate. */
     public static final String CERT = "cert";
-    /** File with the key of the certificate. */
+    /** The file of the client certificate's private key. */
     public static final String KEY = "key";
-    /** Name that the certificates of members have. */
+    /** The name to expect in the members' certificates. */
     public static final String SERVER_NAME = "server-name";
-    /** Token that proves who asks, or {@code @FILE}. */
+    /** The authentication token, or {@code @FILE}. */
     public static final String TOKEN = "token";
-    /** Who logged in to get the token. */
+    /** The user whose login issued the token. */
     public static final String USER = "user";
 
     static final List<String> FIELDS = List.of(ENDPOINTS, CA, CERT, KEY, SERVER_NAME, USER, TOKEN);
@@ -29,17 +29,17 @@ public final class KnownCluster {
         this.fields = fields;
     }
 
-    /** Nothing is known yet. */
+    /** Returns a context without settings. */
     public static KnownCluster unknown() {
         return new KnownCluster(Map.of());
     }
 
-    /** Empty if it is not known. */
+    /** Returns the value of a field, or an empty string if it is not set. */
     public String get(String field) {
         return fields.getOrDefault(field, "");
     }
 
-    /** The same with another value; an empty one forgets it. */
+    /** Returns a copy with the field changed. An empty value removes the field. */
     public KnownCluster with(String field, String value) {
         Map<String, String> changed = new LinkedHashMap<>();
         for (String each : FIELDS) {

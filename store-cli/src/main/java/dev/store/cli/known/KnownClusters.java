@@ -8,43 +8,43 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All clusters that the user has named; immutable.
+ * The immutable content of the contexts file.
  *
- * @param current name of the one that commands talk to; empty for none
- * @param all by name, in the order of the file
+ * @param current the name of the current context; empty for none
+ * @param all the contexts by name, in file order
  */
 public record KnownClusters(String current, Map<String, KnownCluster> all) {
     static final KnownClusters NONE = new KnownClusters("", Map.of());
 
     private static final int NAME_CHARACTERS = 64;
 
-    /** The current one; null if there is none. */
+    /** Returns the current context, or null if there is none. */
     public @Nullable KnownCluster currentOne() {
         return current.isEmpty() ? null : all.get(current);
     }
 
-    /** The one with this name, which must be there. */
+    /** Returns the context with this name, or fails if it does not exist. */
     public KnownCluster named(String name) {
         KnownCluster known = all.get(name);
         if (known == null) {
             throw new LocalFailure(
                     "CONTEXT_NOT_FOUND",
                     "context: \"" + name + "\" (expected: "
-                            + (all.isEmpty() ? "one that was added" : String.join(", ", all.keySet())) + ")",
-                    "`store context add` adds one.",
+                            + (all.isEmpty() ? "an existing context" : String.join(", ", all.keySet())) + ")",
+                    "Create it with `store context add`.",
                     ExitCode.NO);
         }
         return known;
     }
 
-    /** The same with this one added or changed. */
+    /** Returns a copy with this context added or replaced. */
     public KnownClusters with(String name, KnownCluster known) {
         Map<String, KnownCluster> changed = new LinkedHashMap<>(all);
         changed.put(checked(name), known);
         return new KnownClusters(current, Collections.unmodifiableMap(changed));
     }
 
-    /** The same without this one. */
+    /** Returns a copy without this context. */
     public KnownClusters without(String name) {
         var unused = named(name);
         Map<String, KnownCluster> changed = new LinkedHashMap<>(all);
@@ -52,7 +52,7 @@ public record KnownClusters(String current, Map<String, KnownCluster> all) {
         return new KnownClusters(current.equals(name) ? "" : current, Collections.unmodifiableMap(changed));
     }
 
-    /** The same with another current one; empty for none. */
+    /** Returns a copy with another current context. An empty name unsets it. */
     public KnownClusters using(String name) {
         if (!name.isEmpty()) {
             var unused = named(name);
@@ -71,7 +71,7 @@ public record KnownClusters(String current, Map<String, KnownCluster> all) {
         }
         if (!valid) {
             throw new IllegalArgumentException("context: \"" + name + "\" (expected: 1 to " + NAME_CHARACTERS
-                    + " letters, digits and . _ -, the first a letter or digit)");
+                    + " letters, digits and . _ -, starting with a letter or digit)");
         }
         return name;
     }

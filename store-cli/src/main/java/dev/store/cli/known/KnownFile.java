@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The file that keeps what the user named, which nobody else may read: it holds tokens. */
+/** Reads and writes the contexts file. Only its owner may read the file, because it holds tokens. */
 public final class KnownFile {
     private static final Set<PosixFilePermission> OWNER_ONLY =
             EnumSet.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
@@ -71,20 +71,20 @@ public final class KnownFile {
         }
     }
 
-    /** Where it is, for messages. */
+    /** Returns the path, for messages. */
     @Override
     public String toString() {
         return String.valueOf(path);
     }
 
-    /** The folder that it is in; null where a user has none. */
+    /** Returns the file's directory, or null if the environment defines no location. */
     public @Nullable Path folder() {
         return path == null ? null : Path.of(path).toAbsolutePath().getParent();
     }
 
-    /** What it says; nothing if there is no file. */
+    /** Reads the contexts. A missing file has none. */
     public KnownClusters read() {
-        // Each command comes through here, and mostly there is no file. java.io is there anyway, java.nio takes time to
+        // Every command runs this, usually without a file. java.io is already loaded, while java.nio takes time to
         // load.
         File file = path == null ? null : new File(path);
         if (file == null || !file.exists()) {
@@ -112,12 +112,12 @@ public final class KnownFile {
                 ExitCode.FAILED);
     }
 
-    /** Replaces what it says, as a whole or not at all. */
+    /** Replaces the file atomically. */
     public void write(KnownClusters clusters) throws IOException {
         if (path == null) {
             throw new LocalFailure(
                     "LOCAL_FAILURE",
-                    "there is no place for contexts",
+                    "cannot determine where to save contexts",
                     "Set HOME or STORE_CONTEXTS_FILE.",
                     ExitCode.FAILED);
         }
@@ -125,11 +125,11 @@ public final class KnownFile {
         if (InputFiles.isPipe(file)) {
             throw damaged("a pipe or device, in which contexts cannot be saved (expected: a regular file)");
         }
-        // People keep such files elsewhere and link to them.
+        // The file may be a symbolic link, which must be preserved.
         Path real = Files.exists(file) ? file.toRealPath() : file;
         Path folder = real.getParent();
         if (folder == null) {
-            throw new IOException(file + ": no file can be written there");
+            throw new IOException(file + ": not a valid file path");
         }
         if (!Files.exists(folder)) {
             Files.createDirectories(folder);
@@ -149,7 +149,7 @@ public final class KnownFile {
         try {
             Files.setPosixFilePermissions(path, permissions);
         } catch (UnsupportedOperationException e) {
-            // A file system without owners: the folder of the user protects it.
+            // The file system has no POSIX permissions, so the user's directory must protect the file.
             return;
         }
     }

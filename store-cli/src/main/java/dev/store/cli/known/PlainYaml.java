@@ -5,8 +5,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the file of contexts in the form in which the command writes it, for each command reads it. Whatever else YAML allows
- * is left to {@link AnyYaml}, which takes longer to load than a call to a cluster. No lambdas here, for the same reason.
+ * A fast parser for the contexts file, limited to the YAML subset that the CLI itself writes. Every command reads the
+ * file, and the full parser, {@link AnyYaml}, takes longer to load than a request to the cluster. This class avoids
+ * lambdas for the same reason.
  */
 final class PlainYaml {
     private String current = "";
@@ -16,7 +17,7 @@ final class PlainYaml {
 
     private PlainYaml() {}
 
-    /** What the text means; null if it takes all of YAML to know. */
+    /** Parses the text, or returns null if it needs the full YAML parser. */
     static @Nullable KnownClusters read(String text) {
         PlainYaml yaml = new PlainYaml();
         int from = 0;
@@ -79,7 +80,7 @@ final class PlainYaml {
         return open != null && KnownCluster.FIELDS.contains(name) && open.put(name, value) == null;
     }
 
-    /** A text in double quotes without anything to unescape. */
+    /** Parses a double-quoted string without escapes, and returns null for anything else. */
     private static @Nullable String value(String line, int from) {
         int last = line.length() - 1;
         if (last < from + 2 || line.charAt(from) != ' ' || line.charAt(from + 1) != '"' || line.charAt(last) != '"') {

@@ -1,4 +1,4 @@
-/** Clusters that the user has given names, each with all that is needed to talk to it. */
+/** The contexts file, which holds saved connection profiles. */
 @NullMarked
 package dev.store.cli.known;
 

@@ -5,18 +5,18 @@ import dev.store.cli.command.GroupCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code store lease …}: keys that live as long as somebody keeps their lease alive. */
+/** The {@code store lease} command group: grant, keep alive, show and revoke leases. */
 @Command(
         name = "lease",
         header = "Grant, keep alive, show and revoke leases.",
-        description = "Keys attached to a lease (store put --lease ID) are deleted when it ends.",
+        description = "Keys attached to a lease (store put --lease ID) are deleted when the lease expires or is revoked.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
             "Examples:",
             "  store lease grant 60s                     prints the id",
             "  store put service/a 10.0.0.1 --lease ID",
-            "  store lease keep-alive ID                 until ^C",
+            "  store lease keep-alive ID                 runs until Ctrl-C",
             "  store lease ttl ID --keys",
             "  store lease revoke ID"
         })
@@ -25,7 +25,7 @@ public final class LeaseCommands extends GroupCommand {
         super(context);
     }
 
-    /** All of {@code store lease}. */
+    /** Builds {@code store lease} with its subcommands. */
     public static CommandLine tree(Context context) {
         return new CommandLine(new LeaseCommands(context))
                 .addSubcommand(new LeaseGrant(context))

@@ -15,6 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store lease grant} command: create a lease and print its id. */
 @Command(
         name = "grant",
         header = "Create a lease and print its id.",
@@ -23,10 +24,10 @@ final class LeaseGrant extends CallCommand {
     @Parameters(
             index = "0",
             paramLabel = "TTL",
-            description = "Time to live without a keepalive, 1s to 365d; a bare number counts seconds.")
+            description = "Time to live without a keepalive, 1s to 365d. A bare number means seconds.")
     String ttl = "";
 
-    @Option(names = "--id", paramLabel = "ID", order = 1, description = "Wanted id. Default: the server chooses.")
+    @Option(names = "--id", paramLabel = "ID", order = 1, description = "Lease id to use. Default: chosen by the server.")
     long id;
 
     LeaseGrant(Context context) {

@@ -14,16 +14,18 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store lease keep-alive} command: keep a lease alive until Ctrl-C (exit code 130). */
 @Command(
         name = "keep-alive",
-        header = "Renew a lease until ^C (exit code 130).",
-        description = "The lease is not revoked then: it ends when its time has passed. Exit code 1 if it has ended.",
+        header = "Keep a lease alive until Ctrl-C (exit code 130).",
+        description = "Ctrl-C does not revoke the lease; it expires after its TTL. The exit code is 1 if the lease has"
+                + " expired or was revoked.",
         footer = {"", "Examples:", "  store lease keep-alive 1234", "  store lease keep-alive 1234 --once"})
 final class LeaseKeepAlive extends StreamCommand {
-    @Parameters(index = "0", paramLabel = "ID", description = "The lease.")
+    @Parameters(index = "0", paramLabel = "ID", description = "Lease id.")
     long id;
 
-    @Option(names = "--once", order = 1, description = "Renew it once.")
+    @Option(names = "--once", order = 1, description = "Renew the lease once and exit.")
     boolean once;
 
     LeaseKeepAlive(Context context) {
@@ -54,7 +56,7 @@ final class LeaseKeepAlive extends StreamCommand {
                     .endObject()
                     .take());
         } else {
-            context.println("lease " + id + " renewed, lives "
+            context.println("lease " + id + " renewed, expires "
                     + Text.duration(lease.ttl().toMillis()) + " from now");
         }
         context.out().flush();

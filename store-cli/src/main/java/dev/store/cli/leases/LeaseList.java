@@ -16,6 +16,7 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
+/** The {@code store lease list} command: list the leases of the namespace. */
 @Command(name = "list", header = "List the leases of the namespace.")
 final class LeaseList extends CallCommand {
     private static final Columns<LeaseInfo> COLUMNS = new Columns<LeaseInfo>()

@@ -14,9 +14,10 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "revoke", header = "End a lease and delete its keys, all at one revision.")
+/** The {@code store lease revoke} command: revoke a lease and delete its keys atomically. */
+@Command(name = "revoke", header = "Revoke a lease and delete its keys atomically.")
 final class LeaseRevoke extends CallCommand {
-    @Parameters(index = "0", paramLabel = "ID", description = "The lease.")
+    @Parameters(index = "0", paramLabel = "ID", description = "Lease id.")
     long id;
 
     LeaseRevoke(Context context) {

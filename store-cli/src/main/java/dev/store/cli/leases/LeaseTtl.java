@@ -15,9 +15,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "ttl", header = "Show how long a lease still lives.")
+/** The {@code store lease ttl} command: show the remaining time to live of a lease. */
+@Command(name = "ttl", header = "Show the remaining time to live of a lease.")
 final class LeaseTtl extends CallCommand {
-    @Parameters(index = "0", paramLabel = "ID", description = "The lease.")
+    @Parameters(index = "0", paramLabel = "ID", description = "Lease id.")
     long id;
 
     @Option(names = "--keys", order = 1, description = "Also print the attached keys.")

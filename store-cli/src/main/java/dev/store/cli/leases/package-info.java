@@ -1,4 +1,4 @@
-/** {@code store lease}. */
+/** The {@code store lease} commands, which grant, renew, inspect and revoke leases. */
 @NullMarked
 package dev.store.cli.leases;
 

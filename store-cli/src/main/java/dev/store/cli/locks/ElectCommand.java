@@ -19,31 +19,33 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store elect} command: campaign in a leader election, or observe it. */
 @Command(
         name = "elect",
-        header = "Stand for election, or follow who is elected.",
+        header = "Campaign in a leader election, or observe it.",
         description = {
-            "Waits until elected, then runs the command as long as it leads, or leads until ^C. VALUE is what the",
-            "others see, such as an address. An election is an exclusive lock with a value: see store lock --help."
+            "Waits until elected, then runs COMMAND while it is the leader. Without COMMAND, stays the"
+                    + " leader until Ctrl-C.",
+            "An election is an exclusive lock with a value; see `store lock --help`."
         },
         footer = {
             "",
             "Examples:",
             "  store elect scheduler 10.0.0.7:9000 -- ./scheduler",
-            "  store elect scheduler --observe                prints the leader, and each change"
+            "  store elect scheduler --observe                prints the leader and each change"
         })
 public final class ElectCommand extends HoldingCommand {
-    @Parameters(index = "0", paramLabel = "NAME", description = "The election.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Election name.")
     String name = "";
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "VALUE", description = "What the others see.")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "VALUE", description = "Value that observers see, such as the leader's address.")
     @Nullable
     String value;
 
-    @Parameters(index = "2..*", paramLabel = "COMMAND", description = "What to run while it leads, after --.")
+    @Parameters(index = "2..*", paramLabel = "COMMAND", description = "Command to run as the leader, after --.")
     List<String> command = new ArrayList<>();
 
-    @Option(names = "--observe", order = 1, description = "Print the leader, then each change, until ^C.")
+    @Option(names = "--observe", order = 1, description = "Print the leader and each change of leader, until Ctrl-C.")
     boolean observe;
 
     public ElectCommand(Context context) {
@@ -59,7 +61,7 @@ public final class ElectCommand extends HoldingCommand {
             return follow(client);
         }
         if (value == null) {
-            throw new IllegalArgumentException("VALUE: missing (expected: what the others see, or --observe)");
+            throw new IllegalArgumentException("VALUE: missing (expected: the value that observers see, or --observe)");
         }
         return hold(client, LockSpec.exclusive(name), Bytes.of(value), command);
     }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** A process that lives at most as long as the lock that it runs under. */
+/** Runs a child process under a lock, and terminates the process if the lock is lost. */
 final class GuardedProcess {
     private final Context context;
     private final HeldLock lock;
@@ -23,7 +23,7 @@ final class GuardedProcess {
         this.graceMillis = graceMillis;
     }
 
-    /** Runs a command; its exit code, or {@link ExitCode#CONFLICT} if the lock was lost meanwhile. */
+    /** Runs a command and returns its exit code, or {@link ExitCode#CONFLICT} if the lock was lost. */
     int run(List<String> command) throws IOException {
         context.out().flush();
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
@@ -37,7 +37,7 @@ final class GuardedProcess {
             HoldingCommand.giveBack(lock);
             throw e;
         }
-        // Told to end, this process ends the other one first, and then gives the lock back.
+        // On SIGINT or SIGTERM, terminate the child before releasing the lock.
         Thread hook = new Thread(
                 () -> {
                     ProcessTree.end(process, graceMillis);
@@ -54,7 +54,7 @@ final class GuardedProcess {
         HoldingCommand.remove(hook);
         StoreException lost = loss.get();
         if (lost != null) {
-            context.err().println("store: the command was ended: " + lost.getMessage());
+            context.err().println("store: the command was terminated: " + lost.getMessage());
             return ExitCode.CONFLICT;
         }
         HoldingCommand.giveBack(lock);

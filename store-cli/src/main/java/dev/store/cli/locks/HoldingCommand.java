@@ -17,16 +17,16 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** A command that holds a lock while another command runs, or until ^C. */
+/** Base class of the commands that hold a lock while a child command runs, or until Ctrl-C. */
 public abstract class HoldingCommand extends StreamCommand {
-    /** How long giving back may take when this process is told to end. */
+    /** The timeout for releasing the lock, which must not delay shutdown for long. */
     private static final long GIVE_BACK_MILLIS = 2_000;
 
     @Option(
             names = "--wait",
             paramLabel = "TIME",
             order = 10,
-            description = "Wait this long at most; 0 tries once. Exit code 1 if it is not granted. Default: 1d.")
+            description = "How long to wait; 0 tries once. The exit code is 1 on timeout. Default: 1d.")
     @Nullable
     String wait;
 
@@ -35,10 +35,10 @@ public abstract class HoldingCommand extends StreamCommand {
             paramLabel = "TIME",
             defaultValue = "10s",
             order = 11,
-            description = "How long the lock outlives this process if it is killed. Default: ${DEFAULT-VALUE}.")
+            description = "Lease TTL: how long the lock stays held if this process is killed. Default: ${DEFAULT-VALUE}.")
     String ttl = "10s";
 
-    @Option(names = "--owner", paramLabel = "NAME", order = 12, description = "Who asks. Default: host, process.")
+    @Option(names = "--owner", paramLabel = "NAME", order = 12, description = "Owner name. Default: derived from the host and process.")
     @Nullable
     String owner;
 
@@ -47,14 +47,14 @@ public abstract class HoldingCommand extends StreamCommand {
             paramLabel = "TIME",
             defaultValue = "5s",
             order = 13,
-            description = "When the lock is lost: time between SIGTERM and SIGKILL. Default: ${DEFAULT-VALUE}.")
+            description = "Time between SIGTERM and SIGKILL for COMMAND if the lock is lost. Default: ${DEFAULT-VALUE}.")
     String grace = "5s";
 
     HoldingCommand(Context context) {
         super(context);
     }
 
-    /** Asks for the lock, then runs the command under it, or holds it. */
+    /** Acquires the lock and runs the command under it. Without a command, holds the lock until Ctrl-C. */
     final int hold(StoreClient client, LockSpec asked, @Nullable Bytes value, List<String> command) throws IOException {
         long graceMillis = Durations.parseMillis("--grace", grace);
         CompletableFuture<HeldLock> asking = client.locks().lock(refined(asked, value));
@@ -113,7 +113,7 @@ public abstract class HoldingCommand extends StreamCommand {
                     .orTimeout(GIVE_BACK_MILLIS, java.util.concurrent.TimeUnit.MILLISECONDS)
                     .join();
         } catch (CompletionException e) {
-            // It ends with its lease.
+            // The lock is released when its lease expires.
             return;
         }
     }
@@ -122,7 +122,7 @@ public abstract class HoldingCommand extends StreamCommand {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            // The process is ending: the hook runs.
+            // The JVM is already shutting down, so the hook will run.
             return;
         }
     }

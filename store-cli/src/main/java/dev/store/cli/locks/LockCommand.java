@@ -11,44 +11,47 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store lock} command: run a command under a lock, or hold the lock until Ctrl-C. */
 @Command(
         name = "lock",
-        header = "Run a command under a lock, or hold the lock until ^C.",
+        header = "Run a command under a lock, or hold the lock until Ctrl-C.",
         description = {
-            "Waits for its turn. The command finds the fencing token in $STORE_LOCK_TOKEN and the name in",
-            "$STORE_LOCK_NAME; if the lock is lost, it is ended (exit code 5). Else the exit code is the command's.",
-            "Without a command, prints the token and holds the lock."
+            "Waits until the lock is granted. COMMAND gets the fencing token in $STORE_LOCK_TOKEN and"
+                    + " the lock name in $STORE_LOCK_NAME.",
+            "If the lock is lost, COMMAND is terminated and the exit code is 5. Otherwise the exit code"
+                    + " is that of COMMAND.",
+            "Without COMMAND, prints the fencing token and holds the lock."
         },
         footer = {
             "",
             "Examples:",
             "  store lock jobs/nightly -- ./nightly.sh",
-            "  store lock jobs/nightly --wait 0 -- ./nightly.sh      only if nobody holds it",
+            "  store lock jobs/nightly --wait 0 -- ./nightly.sh      only if the lock is free",
             "  store lock catalog --shared -- ./report.sh",
             "  store lock jobs/nightly -- sh -c 'store put done 1 --require-lock \"$STORE_LOCK_NAME:$STORE_LOCK_TOKEN\"'",
             "  store lock list",
             "  store lock show jobs/nightly"
         })
 public final class LockCommand extends HoldingCommand {
-    // Not required, for the subcommands stand in its place.
+    // Optional, because a subcommand can take its place.
     @Parameters(
             index = "0",
             arity = "0..1",
             paramLabel = "NAME",
-            description = "The lock: 1 to 128 of A-Z a-z 0-9 . _ - : @ /")
+            description = "Lock name: 1 to 128 characters from A-Z a-z 0-9 . _ - : @ /")
     String name = "";
 
-    @Parameters(index = "1..*", paramLabel = "COMMAND", description = "What to run, after --.")
+    @Parameters(index = "1..*", paramLabel = "COMMAND", description = "Command to run, after --.")
     List<String> command = new ArrayList<>();
 
-    @Option(names = "--shared", order = 1, description = "Together with others that share it.")
+    @Option(names = "--shared", order = 1, description = "Acquire a shared (read) lock instead of an exclusive one.")
     boolean shared;
 
     private LockCommand(Context context) {
         super(context);
     }
 
-    /** All of {@code store lock}. */
+    /** Builds {@code store lock} with its subcommands. */
     public static CommandLine tree(Context context) {
         return new CommandLine(new LockCommand(context))
                 .addSubcommand(new LockList(context))

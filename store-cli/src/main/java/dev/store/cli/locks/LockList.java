@@ -15,6 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store lock list} command: list the locks and semaphores that are held. */
 @Command(name = "list", header = "List the locks and semaphores that are held.")
 final class LockList extends CallCommand {
     private static final Columns<LockSummary> COLUMNS = new Columns<LockSummary>()
@@ -25,7 +26,7 @@ final class LockList extends CallCommand {
             .text("FIRST HOLDER", "owner", lock -> lock.getHolder().getOwner())
             .number("TOKEN", "token", lock -> lock.getHolder().getToken());
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Only names that start so.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "List only names with this prefix.")
     String prefix = "";
 
     @Mixin

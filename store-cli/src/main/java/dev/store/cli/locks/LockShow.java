@@ -22,7 +22,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "show", header = "Show who holds a lock and who waits for it, in order.")
+/** The {@code store lock show} command: show the holders and waiters of a lock, in queue order. */
+@Command(name = "show", header = "Show the holders and waiters of a lock, in queue order.")
 final class LockShow extends CallCommand {
     private static final Columns<Claim> COLUMNS = new Columns<Claim>()
             .cell("STATE", claim -> claim.held ? "holds" : "waits")
@@ -39,7 +40,7 @@ final class LockShow extends CallCommand {
                     claim.origin().fields(json.field("principal", claim.origin().principal())))
             .cell("FROM", claim -> claim.origin().from());
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "The lock, semaphore or election.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the lock, semaphore or election.")
     String name = "";
 
     @Mixin
@@ -65,7 +66,7 @@ final class LockShow extends CallCommand {
         if (!json() && !claims.isEmpty()) {
             claims.add(waiting);
         }
-        claims.print("nobody holds " + name, document -> {
+        claims.print("no holder of " + name, document -> {
             document.array("waiters");
             for (Claim each : waiting) {
                 COLUMNS.write(document.object(), each);
@@ -79,7 +80,7 @@ final class LockShow extends CallCommand {
         return response.getHolderCount() == 0 ? ExitCode.NO : ExitCode.OK;
     }
 
-    /** Who holds the lock or waits for it. */
+    /** A holder or waiter of the lock. */
     private record Claim(boolean held, LockHolder holder) {
         static Claim of(LockWaiter waiter) {
             return new Claim(

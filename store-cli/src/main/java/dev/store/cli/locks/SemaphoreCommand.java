@@ -10,19 +10,21 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store semaphore} command: run a command while holding one permit of a semaphore. */
 @Command(
         name = "semaphore",
-        header = "Run a command under one of several permits.",
+        header = "Run a command while holding one permit of a semaphore.",
         description = {
-            "Like store lock, but N may hold it at a time. All who ask must name the same N while it is in use.",
-            "store lock list and store lock show show semaphores too."
+            "Works like `store lock`, but allows N holders at a time. While the semaphore is in use, all"
+                    + " clients must pass the same N.",
+            "`store lock list` and `store lock show` also show semaphores."
         },
         footer = {"", "Examples:", "  store semaphore exports --permits 3 -- ./export.sh"})
 public final class SemaphoreCommand extends HoldingCommand {
-    @Parameters(index = "0", paramLabel = "NAME", description = "The semaphore.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Semaphore name.")
     String name = "";
 
-    @Parameters(index = "1..*", paramLabel = "COMMAND", description = "What to run, after --.")
+    @Parameters(index = "1..*", paramLabel = "COMMAND", description = "Command to run, after --.")
     List<String> command = new ArrayList<>();
 
     @Option(
@@ -30,7 +32,7 @@ public final class SemaphoreCommand extends HoldingCommand {
             paramLabel = "N",
             required = true,
             order = 1,
-            description = "How many may hold it at a time, 1 to 10000.")
+            description = "Maximum number of concurrent holders, 1 to 10000.")
     int permits;
 
     public SemaphoreCommand(Context context) {

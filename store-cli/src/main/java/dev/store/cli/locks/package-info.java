@@ -1,4 +1,4 @@
-/** Locks, semaphores and elections: {@code store lock}, {@code semaphore}, {@code elect}. */
+/** The commands for locks, semaphores and leader elections: {@code store lock}, {@code semaphore} and {@code elect}. */
 @NullMarked
 package dev.store.cli.locks;
 

@@ -11,17 +11,19 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store member add} command: add a member as a learner. */
 @Command(
         name = "add",
         header = "Add a member as a learner.",
         description = {
-            "A learner receives the log and serves reads, but does not vote; promote it when it has caught up. Its",
-            "node must already run, started with an empty data folder and cluster.join: true. Waits up to 30 s if",
-            "--timeout does not say otherwise, as all changes of members do."
+            "A learner replicates the log and serves reads, but does not vote. Promote it when it has"
+                    + " caught up.",
+            "The node must already be running, with an empty data directory and cluster.join: true.",
+            "The default timeout is 30 s, as for all membership changes."
         },
         footer = {"", "Examples:", "  store member add node4 --client 127.0.0.1:7430 --raft 127.0.0.1:7431"})
 final class MemberAdd extends MemberChange {
-    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the node, as in its configuration.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Node name, as in the setting node.name.")
     String name = "";
 
     @Option(
@@ -29,7 +31,7 @@ final class MemberAdd extends MemberChange {
             required = true,
             paramLabel = "HOST:PORT",
             order = 1,
-            description = "Where it listens for clients.")
+            description = "Client address of the node.")
     String client = "";
 
     @Option(
@@ -37,7 +39,7 @@ final class MemberAdd extends MemberChange {
             required = true,
             paramLabel = "HOST:PORT",
             order = 2,
-            description = "Where it listens for other members.")
+            description = "Raft address of the node, for other members.")
     String raft = "";
 
     MemberAdd(Context context) {

@@ -4,7 +4,10 @@ import dev.store.cli.call.Calls;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 
-/** A change of the members, which waits for them: it has more time than other commands if the user names none. */
+/**
+ * Base class of the commands that change the membership. They wait for other members, so their default timeout is
+ * longer.
+ */
 abstract class MemberChange extends CallCommand {
     private static final long USUAL_TIMEOUT_MILLIS = 30_000;
 

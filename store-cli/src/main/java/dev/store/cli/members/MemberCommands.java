@@ -5,10 +5,10 @@ import dev.store.cli.command.GroupCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code store member …}: who the members are, and how that changes. */
+/** The {@code store member} command group: list, add, promote and remove members; transfer leadership. */
 @Command(
         name = "member",
-        header = "List, add, promote and remove members; hand over leadership.",
+        header = "List, add, promote and remove members; transfer leadership.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
@@ -24,7 +24,7 @@ public final class MemberCommands extends GroupCommand {
         super(context);
     }
 
-    /** All of {@code store member}. */
+    /** Builds {@code store member} with its subcommands. */
     public static CommandLine tree(Context context) {
         return new CommandLine(new MemberCommands(context))
                 .addSubcommand(new MemberList(context))

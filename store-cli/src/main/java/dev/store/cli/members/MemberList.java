@@ -9,6 +9,7 @@ import dev.store.cli.command.Context;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 
+/** The {@code store member list} command: list the members with their state. */
 @Command(name = "list", header = "List the members with their state.")
 final class MemberList extends CallCommand {
     MemberList(Context context) {

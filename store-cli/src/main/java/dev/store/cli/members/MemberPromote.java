@@ -9,9 +9,10 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "promote", header = "Make a learner a voter.")
+/** The {@code store member promote} command: promote a learner to a voting member. */
+@Command(name = "promote", header = "Promote a learner to a voting member.")
 final class MemberPromote extends MemberChange {
-    @Parameters(index = "0", paramLabel = "NAME", description = "The learner.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the learner.")
     String name = "";
 
     MemberPromote(Context context) {

@@ -9,12 +9,13 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store member remove} command: remove a member. */
 @Command(
         name = "remove",
         header = "Remove a member.",
-        description = "Refused if the voters that answer would be no majority of those that stay.")
+        description = "The request is rejected if the remaining voters that respond would not form a quorum.")
 final class MemberRemove extends MemberChange {
-    @Parameters(index = "0", paramLabel = "NAME", description = "The member.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Member name.")
     String name = "";
 
     MemberRemove(Context context) {

@@ -8,7 +8,7 @@ import dev.store.cli.print.Text;
 import java.io.IOException;
 import java.util.List;
 
-/** The members, as every command that changes them shows them too. */
+/** Prints the member list, for {@code store member list} and after each membership change. */
 final class MemberTable {
     private static final Columns<Member> COLUMNS = new Columns<Member>()
             .field((json, member) -> json.id("id", member.getId()))
@@ -32,7 +32,7 @@ final class MemberTable {
     private MemberTable() {}
 
     private static String note(Member member) {
-        String note = member.getReachable() ? "" : "does not answer: " + member.getError();
+        String note = member.getReachable() ? "" : "not responding: " + member.getError();
         if (!member.getBeingReplaced()) {
             return note;
         }

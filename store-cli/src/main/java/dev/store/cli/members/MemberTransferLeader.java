@@ -12,13 +12,14 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "transfer-leader", header = "Hand leadership to another voter.")
+/** The {@code store member transfer-leader} command: transfer leadership to another voter. */
+@Command(name = "transfer-leader", header = "Transfer leadership to another voter.")
 final class MemberTransferLeader extends MemberChange {
     @Parameters(
             index = "0",
             arity = "0..1",
             paramLabel = "NAME",
-            description = "The voter that is to lead. Default: the one that is least behind.")
+            description = "The new leader. Default: the most up-to-date voter.")
     @Nullable
     String name;
 

@@ -2,7 +2,7 @@ package dev.store.cli.members;
 
 import dev.store.api.v1.MemberRole;
 
-/** Words for the roles of members. */
+/** Formats the Raft roles of members. */
 public final class Roles {
     private Roles() {}
 

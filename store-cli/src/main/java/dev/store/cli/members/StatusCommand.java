@@ -23,17 +23,19 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+/** The {@code store status} command: show the health and state of each member. */
 @Command(
         name = "status",
-        header = "Show how each member is.",
+        header = "Show the health and state of each member.",
         description = {
-            "Asks each endpoint by itself. Exit code 3 if none of them answers, or if none of them knows a leader."
+            "Queries each endpoint separately. APPLIED shows the applied and the committed log index."
+                    + " The exit code is 3 if no endpoint responds, or if none knows a leader."
         },
         footer = {
             "",
             "Examples:",
-            "  store status                              the endpoints given, or the default ones",
-            "  store status --cluster                    every member that the cluster knows",
+            "  store status                              the configured endpoints",
+            "  store status --cluster                    all members of the cluster",
             "  store status -o json | jq '.members[].role'"
         })
 public final class StatusCommand extends CallCommand {
@@ -80,14 +82,14 @@ public final class StatusCommand extends CallCommand {
 
     private static final long USUAL_MILLIS_OF_EACH = 2_000;
 
-    @Option(names = "--cluster", order = 1, description = "Ask every member that the cluster knows.")
+    @Option(names = "--cluster", order = 1, description = "Query all members of the cluster, not only the configured endpoints.")
     boolean wholeCluster;
 
     public StatusCommand(Context context) {
         super(context);
     }
 
-    /** What one endpoint said: one of status and error is there. */
+    /** The result from one endpoint. Exactly one of {@code status} and {@code error} is set. */
     private record Report(
             Endpoint endpoint,
             @Nullable StatusResponse status,
@@ -138,12 +140,12 @@ public final class StatusCommand extends CallCommand {
         }
     }
 
-    /** Members of older versions do not say it. */
+    /** Formats the free disk space, which members of older versions do not report. */
     private static String free(long bytes) {
         return bytes == 0 ? "-" : Text.bytes(bytes);
     }
 
-    /** The error without the endpoint, which has a column of its own. */
+    /** Returns the error message without the endpoint, which has a separate column. */
     private static String why(Report report) {
         String message = report.error == null ? "" : String.valueOf(report.error.getMessage());
         String endpoint = report.endpoint + ": ";

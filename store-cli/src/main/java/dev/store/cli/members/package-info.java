@@ -1,4 +1,4 @@
-/** The members of a cluster: {@code store member}, {@code store status}. */
+/** The commands for cluster membership and health: {@code store member} and {@code store status}. */
 @NullMarked
 package dev.store.cli.members;
 

@@ -4,7 +4,7 @@ import dev.store.api.text.SizeText;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads {@code 10000}, {@code 64MiB} and {@code none}, which is 0. */
+/** Parses a quota limit, such as {@code 10000} or {@code 64MiB}. The word {@code none} yields 0. */
 final class Amount implements ITypeConverter<Long> {
     @Override
     public Long convert(String typed) {

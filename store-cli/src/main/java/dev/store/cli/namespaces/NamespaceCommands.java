@@ -5,11 +5,11 @@ import dev.store.cli.command.GroupCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code store namespace …}: who shares the cluster, and how much each may have. */
+/** The {@code store namespace} command group: list namespaces and their usage, and set quotas. */
 @Command(
         name = "namespace",
-        header = "Show namespaces and what they use, and limit them.",
-        description = "A namespace begins with its first key; nothing has to be created.",
+        header = "List namespaces and their usage, and set quotas.",
+        description = "A namespace is created implicitly by its first key.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
@@ -22,7 +22,7 @@ public final class NamespaceCommands extends GroupCommand {
         super(context);
     }
 
-    /** All of {@code store namespace}. */
+    /** Builds {@code store namespace} with its subcommands. */
     public static CommandLine tree(Context context) {
         return new CommandLine(new NamespaceCommands(context))
                 .addSubcommand(new NamespaceList(context))

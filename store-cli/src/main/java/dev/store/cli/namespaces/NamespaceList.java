@@ -17,11 +17,13 @@ import java.util.function.ToLongFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+/** The {@code store namespace list} command: list namespaces with their usage and quotas. */
 @Command(
         name = "list",
-        header = "List namespaces with what they use, and of how much.",
+        header = "List namespaces with their usage and quotas.",
         description =
-                "Watches and changes a second are those of the member asked, and known of namespaces with limits only.")
+                "WATCHES and CHANGES/S (writes per second) cover only the contacted member, and are"
+                        + " tracked only for namespaces with a quota.")
 final class NamespaceList extends CallCommand {
     private static final Columns<NamespaceUse> COLUMNS = new Columns<NamespaceUse>()
             .text("NAMESPACE", "namespace", NamespaceUse::getNamespace)
@@ -42,7 +44,7 @@ final class NamespaceList extends CallCommand {
                 }
             });
 
-    @Option(names = "--limited", order = 1, description = "Only those with limits, which is quicker.")
+    @Option(names = "--limited", order = 1, description = "List only namespaces with a quota, which is faster.")
     boolean limited;
 
     NamespaceList(Context context) {
@@ -56,7 +58,7 @@ final class NamespaceList extends CallCommand {
                         QuotaMethods.list(),
                         ListQuotasRequest.newBuilder().setAll(!limited).build())
                 .getNamespacesList());
-        return namespaces.print(limited ? "no namespace has limits" : "no namespace holds anything");
+        return namespaces.print(limited ? "no namespace has a quota" : "all namespaces are empty");
     }
 
     private static String cell(NamespaceUse use, ToLongFunction<Quota> of, LongFunction<String> text) {

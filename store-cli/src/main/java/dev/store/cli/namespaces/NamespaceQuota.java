@@ -19,12 +19,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store namespace quota} command: show or change the quota of a namespace. */
 @Command(
         name = "quota",
-        header = "Show or change how much a namespace may have.",
+        header = "Show or change the quota of a namespace.",
         description = {
-            "Without options the limits are shown. Options change what they name and leave the rest as it is. Past a limit",
-            "only what needs more fails; deletions always pass."
+            "Without options, shows the quota. Each option changes one limit and keeps the others.",
+            "Over quota, writes that add usage fail. Deletes always succeed."
         },
         footer = {
             "",
@@ -34,7 +35,7 @@ import picocli.CommandLine.Parameters;
             "  store namespace quota shop --keys none"
         })
 final class NamespaceQuota extends CallCommand {
-    @Parameters(index = "0", paramLabel = "NAMESPACE", description = "The namespace, which need not hold anything yet.")
+    @Parameters(index = "0", paramLabel = "NAMESPACE", description = "Namespace name. The namespace may still be empty.")
     String limited = "";
 
     @Option(
@@ -42,7 +43,8 @@ final class NamespaceQuota extends CallCommand {
             paramLabel = "N|none",
             order = 1,
             converter = Amount.class,
-            description = "Keys and records: instances, versions of entries and places in locks are some records each.")
+            description = "Maximum number of keys, including internal ones. Each instance, configuration version and"
+                    + " lock request uses several.")
     @Nullable
     Long keys;
 
@@ -51,7 +53,7 @@ final class NamespaceQuota extends CallCommand {
             paramLabel = "SIZE|none",
             order = 2,
             converter = Amount.class,
-            description = "Bytes of keys and values.")
+            description = "Maximum total size of keys and values.")
     @Nullable
     Long bytes;
 
@@ -60,7 +62,7 @@ final class NamespaceQuota extends CallCommand {
             paramLabel = "N|none",
             order = 3,
             converter = Amount.class,
-            description = "Leases, of which each instance and lock has one.")
+            description = "Maximum number of leases. Each instance and each lock uses one.")
     @Nullable
     Long leases;
 
@@ -69,7 +71,7 @@ final class NamespaceQuota extends CallCommand {
             paramLabel = "N|none",
             order = 4,
             converter = Amount.class,
-            description = "Watches and subscriptions of all kinds, on each member.")
+            description = "Maximum number of watches and subscriptions, per member.")
     @Nullable
     Long watches;
 
@@ -78,7 +80,7 @@ final class NamespaceQuota extends CallCommand {
             paramLabel = "N|none",
             order = 5,
             converter = Amount.class,
-            description = "Changes a second through each member.")
+            description = "Maximum writes per second, per member.")
     @Nullable
     Long changes;
 

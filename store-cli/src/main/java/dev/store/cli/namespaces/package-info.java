@@ -1,4 +1,4 @@
-/** {@code store namespace …}. */
+/** The {@code store namespace} commands, which show usage and set quotas. */
 @NullMarked
 package dev.store.cli.namespaces;
 

@@ -9,10 +9,10 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * What is shown of each row of a list, declared once: the cells of its table, and the fields of its object in JSON. Numbers
- * stand at the right of their column, all else at the left.
+ * Declares the table columns and the JSON fields of a row type in one place. Numbers are right-aligned, and all other
+ * cells left-aligned.
  *
- * @param <R> what a row shows
+ * @param <R> the row type
  */
 public final class Columns<R> {
     private final List<String> headings = new ArrayList<>();
@@ -21,23 +21,23 @@ public final class Columns<R> {
     private final List<Integer> atRight = new ArrayList<>();
     private int flexible;
 
-    /** A text. */
+    /** Adds a string column and field. */
     public Columns<R> text(String heading, String field, Function<? super R, String> value) {
         return field((json, row) -> json.field(field, value.apply(row))).cell(heading, value);
     }
 
-    /** A number. */
+    /** Adds a number column and field. */
     public Columns<R> number(String heading, String field, ToLongFunction<? super R> value) {
         return number(heading, field, value, Long::toString);
     }
 
-    /** An id: in JSON a string of its unsigned digits. */
+    /** Adds an id column. In JSON, the id is an unsigned decimal string. */
     public Columns<R> id(String heading, String field, ToLongFunction<? super R> value) {
         return field((json, row) -> json.id(field, value.applyAsLong(row)))
                 .cell(heading, row -> Long.toString(value.applyAsLong(row)));
     }
 
-    /** A number with words of its own in the table, such as an amount of bytes. */
+    /** Adds a number that has a custom format in the table, such as a size in bytes. */
     public Columns<R> number(
             String heading, String field, ToLongFunction<? super R> value, LongFunction<String> inWords) {
         return field((json, row) -> json.field(field, value.applyAsLong(row)))
@@ -45,45 +45,45 @@ public final class Columns<R> {
                 .rightAligned();
     }
 
-    /** A time, in milliseconds since 1970 in JSON. */
+    /** Adds a timestamp. In JSON, it is in milliseconds since the Unix epoch. */
     public Columns<R> time(String heading, String field, ToLongFunction<? super R> value) {
         return field((json, row) -> json.field(field, value.applyAsLong(row)))
                 .cell(heading, row -> Text.time(value.applyAsLong(row)));
     }
 
-    /** What only the table shows. */
+    /** Adds a column that appears only in the table. */
     public Columns<R> cell(String heading, Function<? super R, String> value) {
         headings.add(heading);
         cells.add(value);
         return this;
     }
 
-    /** What only JSON has. */
+    /** Adds fields that appear only in JSON. */
     public Columns<R> field(BiConsumer<Json, ? super R> writing) {
         fields.add(writing);
         return this;
     }
 
-    /** Puts the cells of the column named last at its right. */
+    /** Right-aligns the last added column. */
     public Columns<R> rightAligned() {
         atRight.add(headings.size() - 1);
         return this;
     }
 
-    /** Shows a dash in the column named last where a row has nothing to say there. */
+    /** Shows a dash in the last added column for rows that do not match the predicate. */
     public Columns<R> onlyIf(Predicate<? super R> known) {
         Function<? super R, String> value = cells.remove(cells.size() - 1);
         cells.add(row -> known.test(row) ? value.apply(row) : "-");
         return this;
     }
 
-    /** Lets the column named last give way where the screen is too narrow, instead of the first. */
+    /** Makes the last added column, instead of the first, the one that is truncated on a narrow terminal. */
     public Columns<R> flexible() {
         flexible = headings.size() - 1;
         return this;
     }
 
-    /** An empty table of these columns. */
+    /** Creates an empty table with these columns. */
     public Table table() {
         Table table = new Table(flexible, headings.toArray(new String[0]));
         atRight.forEach(table::alignRight);
@@ -91,9 +91,9 @@ public final class Columns<R> {
     }
 
     /**
-     * The cells of a row. A cell is one line: a text of several would tear the table.
+     * Returns the cells of a row. Newlines become spaces, because they would break the table.
      *
-     * @param onScreen whether a terminal shows it, which the text must not steer
+     * @param onScreen whether the output is a terminal, for which control characters are escaped
      */
     public String[] cells(R row, boolean onScreen) {
         String[] texts = new String[cells.size()];
@@ -104,7 +104,7 @@ public final class Columns<R> {
         return texts;
     }
 
-    /** Writes the fields into the object that is open. */
+    /** Writes the fields of a row into the current JSON object. */
     public void write(Json json, R row) {
         fields.forEach(field -> field.accept(json, row));
     }

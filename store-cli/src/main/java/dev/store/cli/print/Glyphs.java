@@ -1,8 +1,8 @@
 package dev.store.cli.print;
 
-/** How characters stand on a terminal: two columns, one, or none. */
+/** Computes the display width of characters on a terminal: zero, one or two columns. */
 final class Glyphs {
-    /** First and last of the blocks of wide characters: Unicode's EastAsianWidth W and F, and emoji, by whole blocks. */
+    /** The first and last code point of each block of wide characters: Unicode's EastAsianWidth W and F, and emoji. */
     private static final int[] WIDE = {
         0x1100, 0x115F, 0x231A, 0x231B, 0x23E9, 0x23EC, 0x2E80, 0x303E, 0x3041, 0x33FF, 0x3400, 0x4DBF, 0x4E00, 0x9FFF,
                 0xA000,
@@ -15,7 +15,7 @@ final class Glyphs {
 
     private Glyphs() {}
 
-    /** Columns that a text takes. */
+    /** Returns the display width of a string in columns. */
     static int width(String text) {
         int width = 0;
         boolean joined = false;
@@ -28,7 +28,7 @@ final class Glyphs {
         return width;
     }
 
-    /** The beginning of a text that takes at most so many columns. */
+    /** Returns the longest prefix that fits into the given number of columns. */
     static String cut(String text, int columns) {
         int end = 0;
         while (end < text.length()) {
@@ -58,8 +58,8 @@ final class Glyphs {
     }
 
     /**
-     * Whether a character changes how its neighbours are read without being seen: marks that turn the direction, and blanks
-     * of no width. Joiners are none of them, since scripts and emoji need them.
+     * Returns whether a character is invisible and can disguise text: a bidirectional control or a zero-width space.
+     * Joiners are excluded, because some scripts and emoji need them.
      */
     static boolean deceives(char c) {
         return (c >= 0x202A && c <= 0x202E)

@@ -4,11 +4,11 @@ import com.google.protobuf.ByteString;
 import java.util.Base64;
 
 /**
- * Writes one JSON document, on one line.
+ * Writes one JSON document on one line.
  *
- * <p>Bytes are written as a string where they are valid UTF-8, under their name; else in base64, under their name with
- * {@code _base64} after it. Ids (of leases, members, clusters) are strings, since they may exceed 2^53; everything
- * else that counts is a number.
+ * <p>Bytes that are valid UTF-8 are written as a string. Other bytes are written in base64, with the suffix
+ * {@code _base64} on the field name. Lease, member and cluster ids are strings, because they may exceed 2^53. All other
+ * integers are numbers.
  */
 public final class Json {
     private static final char[] HEX = "0123456789abcdef".toCharArray();
@@ -16,18 +16,18 @@ public final class Json {
     private final StringBuilder text = new StringBuilder();
     private boolean first = true;
 
-    /** Begins an object that is an element of an array, or the whole document. */
+    /** Opens an object as an array element or as the whole document. */
     public Json object() {
         separate();
         return open('{');
     }
 
-    /** Begins an object that is a field. */
+    /** Opens an object as a field. */
     public Json object(String name) {
         return name(name).open('{');
     }
 
-    /** Begins an array that is a field. */
+    /** Opens an array as a field. */
     public Json array(String name) {
         return name(name).open('[');
     }
@@ -64,12 +64,12 @@ public final class Json {
         return this;
     }
 
-    /** An id: a string of its unsigned decimal digits. */
+    /** Writes an id as an unsigned decimal string. */
     public Json id(String name, long value) {
         return field(name, Long.toUnsignedString(value));
     }
 
-    /** Bytes, as the type says. */
+    /** Writes bytes as a string or in base64, as the class comment describes. */
     public Json bytes(String name, ByteString value) {
         if (value.isValidUtf8()) {
             return field(name, value.toStringUtf8());
@@ -77,7 +77,7 @@ public final class Json {
         return field(name + "_base64", Base64.getEncoder().encodeToString(value.toByteArray()));
     }
 
-    /** An element of an array of byte strings: a string, or {@code {"base64": …}}. */
+    /** Writes bytes as an array element: a string, or {@code {"base64": …}}. */
     public Json element(ByteString value) {
         if (value.isValidUtf8()) {
             return element(value.toStringUtf8());
@@ -86,7 +86,7 @@ public final class Json {
                 .endObject();
     }
 
-    /** An element of an array of strings. */
+    /** Writes a string as an array element. */
     public Json element(String value) {
         separate();
         quote(value);
@@ -94,14 +94,14 @@ public final class Json {
         return this;
     }
 
-    /** What was written since the last call; empties the buffer, so that long documents need not be held. */
+    /** Returns and clears the buffered text, so that a long document can be printed in parts. */
     public String take() {
         String result = text.toString();
         text.setLength(0);
         return result;
     }
 
-    /** How many characters {@link #take} would return. */
+    /** Returns the number of buffered characters. */
     public int length() {
         return text.length();
     }

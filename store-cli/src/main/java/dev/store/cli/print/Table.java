@@ -3,7 +3,7 @@ package dev.store.cli.print;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Rows under headings, in columns as wide as they need to be; one column gives way where the screen is too narrow. */
+/** A text table whose columns fit their content. One column is truncated if the terminal is too narrow. */
 public final class Table {
     private static final int GAP = 3;
     private static final int SHRUNK_MIN = 8;
@@ -15,8 +15,10 @@ public final class Table {
     private final List<String[]> rows = new ArrayList<>();
 
     /**
-     * @param flexible number of the column that is cut where a row does not fit; the first is 0
-     * @param headings one for each column
+     * Creates an empty table.
+     *
+     * @param flexible the index of the column that is truncated if a row does not fit, from 0
+     * @param headings one heading per column
      */
     public Table(int flexible, String... headings) {
         this.flexible = flexible;
@@ -25,12 +27,12 @@ public final class Table {
         this.right = new boolean[headings.length];
     }
 
-    /** Lets the cells of a column, the first being 0, and its heading end below each other. */
+    /** Right-aligns a column and its heading. The first column has index 0. */
     public void alignRight(int column) {
         right[column] = true;
     }
 
-    /** Adds a row of as many cells as there are headings. */
+    /** Adds a row, which must have one cell per heading. */
     public Table row(String... cells) {
         if (cells.length != headings.length) {
             throw new IllegalArgumentException("cells: " + cells.length + " (expected: " + headings.length + ")");
@@ -43,15 +45,15 @@ public final class Table {
         return rows.isEmpty();
     }
 
-    /** Forgets the rows but not the widths of the columns, so that what is printed next stays below what was. */
+    /** Clears the rows but keeps the column widths, so that the next page lines up with the previous one. */
     public void nextPage() {
         rows.clear();
     }
 
     /**
-     * The table as lines.
+     * Renders the table.
      *
-     * @param columns width to cut rows to; 0 cuts nothing
+     * @param columns the maximum line width; 0 for no limit
      */
     public String render(int columns, boolean withHeadings) {
         for (int c = 0; c < headings.length; c++) {

@@ -4,14 +4,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of the screen.
+ * The properties of the user's terminal.
  *
- * <p>{@code bin/store} finds it out and tells it in the environment: what the JVM itself offers differs between its
- * versions and is slow.
+ * <p>{@code bin/store} detects them and passes them in the environment, because the JVM's own detection is slow and
+ * differs between versions.
  *
  * @param out whether standard output is a terminal
- * @param err whether standard error is one
- * @param columns width of the terminal; lines are cut to it only where standard output is a terminal
+ * @param err whether standard error is a terminal
+ * @param columns the terminal's width; lines are truncated to it only if standard output is a terminal
  * @param colours whether to use colours on standard output
  */
 public record Terminal(boolean out, boolean err, int columns, boolean colours) {
@@ -33,7 +33,7 @@ public record Terminal(boolean out, boolean err, int columns, boolean colours) {
         }
         try {
             int columns = Integer.parseInt(text);
-            // A terminal that nobody has told its size, as of a program that types, has none.
+            // A pseudo-terminal whose size was never set, as under automation tools, reports 0.
             return columns == 0 ? COLUMNS_DEFAULT : Math.max(COLUMNS_MIN, columns);
         } catch (NumberFormatException e) {
             return COLUMNS_DEFAULT;

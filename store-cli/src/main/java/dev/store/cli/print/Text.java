@@ -5,14 +5,14 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 
-/** Words and numbers as people read them. */
+/** Formats bytes, sizes, times and counts for human-readable output. */
 public final class Text {
     private static final char[] HEX = "0123456789abcdef".toCharArray();
     private static final long KIB = 1024;
 
     private Text() {}
 
-    /** Bytes on one line of a screen: control characters, and bytes that are no UTF-8, are escaped. */
+    /** Formats bytes as one line, escaping control characters and invalid UTF-8. */
     public static String line(ByteString bytes) {
         StringBuilder text = new StringBuilder();
         if (bytes.isValidUtf8()) {
@@ -40,7 +40,7 @@ public final class Text {
             case '\t' -> text.append("\\t");
             case '\\' -> text.append("\\\\");
             default -> {
-                // The C1 controls (0x80 to 0x9f) steer terminals as escape sequences do.
+                // Terminals interpret the C1 controls (0x80 to 0x9f) like escape sequences.
                 if (c < ' ' || (c >= 0x7f && c < 0xa0)) {
                     hex(text, c);
                 } else if (Glyphs.deceives(c)) {
@@ -56,7 +56,7 @@ public final class Text {
         text.append("\\x").append(HEX[b >> 4 & 15]).append(HEX[b & 15]);
     }
 
-    /** Lines for a screen: nothing in them steers the terminal but line ends and tabs. */
+    /** Escapes all control characters except newlines and tabs, so that the text is safe to print on a terminal. */
     public static String harmless(String lines) {
         StringBuilder safe = new StringBuilder(lines.length());
         for (int i = 0; i < lines.length(); i++) {
@@ -67,12 +67,12 @@ public final class Text {
         return safe.toString();
     }
 
-    /** A moment, to the second. */
+    /** Formats a timestamp to the second. */
     public static String time(long atMillis) {
         return Instant.ofEpochMilli(atMillis).truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
-    /** A number of bytes, in three digits or so: {@code 17 B}, {@code 1.5 MiB}. */
+    /** Formats a size with about three digits, such as {@code 17 B} or {@code 1.5 MiB}. */
     public static String bytes(long bytes) {
         if (bytes < KIB) {
             return bytes + " B";
@@ -89,7 +89,7 @@ public final class Text {
         return number + " " + units.charAt(i) + "iB";
     }
 
-    /** A time to live or an age: {@code 850 ms}, {@code 12 s}, {@code 3 min 20 s}, {@code 2 h 5 min}. */
+    /** Formats a duration, such as {@code 850 ms}, {@code 12 s}, {@code 3 min 20 s} or {@code 2 h 5 min}. */
     public static String duration(long millis) {
         long seconds = millis / 1000;
         if (millis < 1000) {
@@ -107,7 +107,7 @@ public final class Text {
         return seconds / 86_400 + " d" + (seconds / 3600 % 24 == 0 ? "" : " " + seconds / 3600 % 24 + " h");
     }
 
-    /** A noun with its number. */
+    /** Formats a count with the singular or plural noun. */
     public static String count(long number, String one, String many) {
         return number + " " + (number == 1 ? one : many);
     }

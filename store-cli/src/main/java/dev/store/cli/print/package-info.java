@@ -1,4 +1,4 @@
-/** How results look: text and tables for people, JSON for programs. */
+/** Output formatting: text, tables and JSON. */
 @NullMarked
 package dev.store.cli.print;
 

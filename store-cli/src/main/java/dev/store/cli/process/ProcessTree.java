@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** Ends processes that a command has started, with all that they have started. */
+/** Terminates a child process together with all its descendants. */
 public final class ProcessTree {
     private ProcessTree() {}
 
-    /** Asks the process and what it has started to end, and ends what has not after a while. */
+    /** Sends SIGTERM to the process and its descendants, and SIGKILL to those that outlive the grace period. */
     public static void end(Process process, long graceMillis) {
         Set<ProcessHandle> all = stopped(process.toHandle());
         all.forEach(ProcessHandle::destroy);
@@ -30,8 +30,8 @@ public final class ProcessTree {
     }
 
     /**
-     * A process and everything below it, stopped first, so that none of them starts another one that nobody would see: the
-     * children of a process that has ended are nobody's, and would go on without the lock.
+     * Suspends the process and its descendants with SIGSTOP and returns them, so that none can fork unnoticed. The
+     * children of an exited process are reparented, and would keep running without the lock.
      */
     private static Set<ProcessHandle> stopped(ProcessHandle root) {
         Set<ProcessHandle> known = new LinkedHashSet<>();
@@ -47,14 +47,14 @@ public final class ProcessTree {
         List<String> kill = new ArrayList<>(List.of("/bin/kill", "-" + name));
         processes.forEach(process -> kill.add(Long.toString(process.pid())));
         try {
-            // Those that have ended meanwhile are complained of, and need no signal.
+            // kill complains about processes that have already exited, which need no signal.
             new ProcessBuilder(kill)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .start()
                     .waitFor();
         } catch (IOException e) {
-            // Without kill(1) they are ended all the same, but for what one of them starts at this very moment.
+            // Without kill(1) the processes are still terminated, except a child that is forked at this very moment.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -5,13 +5,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locale of whoever called. {@code bin/store} runs this program in one that knows UTF-8, since the JVM would take
- * arguments for ASCII otherwise, and whose messages of the system are in English; what is started for the user gets back what was.
+ * Restores the user's locale for child processes. {@code bin/store} runs the CLI in a UTF-8 locale, because the JVM
+ * would otherwise decode arguments as ASCII, and with English system messages.
  */
 public final class UserLocale {
     private UserLocale() {}
 
-    /** Undoes in the environment of a process what bin/store has changed. */
+    /** Reverts the changes that bin/store made to the locale variables. */
     public static void restore(Map<String, String> environment) {
         for (String name : List.of("LC_ALL", "LC_CTYPE", "LC_MESSAGES")) {
             @Nullable String before = environment.remove("STORE_" + name);

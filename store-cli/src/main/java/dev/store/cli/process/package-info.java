@@ -1,4 +1,4 @@
-/** The processes that a command starts for its user. */
+/** Support for the child processes that commands such as {@code store lock} run for the user. */
 @NullMarked
 package dev.store.cli.process;
 

@@ -5,19 +5,19 @@ import dev.store.api.v1.ReadOptions;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** How fresh a read must be that members answer from memory unless told otherwise. */
+/** The consistency options of a discovery read, which a member serves from its memory by default. */
 final class MemoryReadFlags {
-    @Option(names = "--linearizable", order = 20, description = "Answer with what the cluster knows, not one member.")
+    @Option(names = "--linearizable", order = 20, description = "Make a linearizable read instead of reading one member's local state.")
     boolean linearizable;
 
     @Option(
             names = "--at-least-revision",
             paramLabel = "REVISION",
             order = 21,
-            description = "Let the member wait until it has applied this revision.")
+            description = "Wait until the member has applied this revision.")
     long atLeastRevision;
 
-    /** The options as the cluster takes them; empty for its default. */
+    /** Returns the options for the request, or empty for the server's default. */
     Optional<ReadOptions> options() {
         if (!linearizable && atLeastRevision == 0) {
             return Optional.empty();

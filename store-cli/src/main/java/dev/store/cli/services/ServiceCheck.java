@@ -23,9 +23,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store service check} command: show the health checks of an instance, or report the status of a check. */
 @Command(
         name = "check",
-        header = "Show the checks of an instance, or report the status of one.",
+        header = "Show the health checks of an instance, or report the status of a check.",
         footer = {
             "",
             "Examples:",
@@ -44,7 +45,7 @@ final class ServiceCheck extends CallCommand {
     @Mixin
     final InstanceName name = new InstanceName();
 
-    @Parameters(index = "3", arity = "0..1", paramLabel = "CHECK", description = "The check to report.")
+    @Parameters(index = "3", arity = "0..1", paramLabel = "CHECK", description = "Name of the check to report.")
     String check = "";
 
     @Option(
@@ -55,7 +56,7 @@ final class ServiceCheck extends CallCommand {
     @Nullable
     String status;
 
-    @Option(names = "--text", paramLabel = "TEXT", order = 2, description = "What to say with it, at most 4 KiB.")
+    @Option(names = "--text", paramLabel = "TEXT", order = 2, description = "Output text of the check, at most 4 KiB.")
     String output = "";
 
     ServiceCheck(Context context) {
@@ -66,7 +67,7 @@ final class ServiceCheck extends CallCommand {
     protected int run(Calls calls) throws IOException {
         String reported = status;
         if (check.isEmpty() != (reported == null)) {
-            throw new IllegalArgumentException("--status and CHECK (expected: both to report, none to show)");
+            throw new IllegalArgumentException("--status and CHECK (expected: both to report a status, or neither to show the checks)");
         }
         return reported == null ? show(calls) : report(calls, reported);
     }

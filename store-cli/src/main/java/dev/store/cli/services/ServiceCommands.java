@@ -5,11 +5,11 @@ import dev.store.cli.command.GroupCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code store service …}: which instances serve what, where, and how they are. */
+/** The {@code store service} command group: register, discover and watch service instances. */
 @Command(
         name = "service",
-        header = "Register, find and watch instances of services.",
-        description = "An instance is named by its service, its node (such as the host) and its id.",
+        header = "Register, discover and watch service instances.",
+        description = "An instance is identified by its service, its node (usually the host) and its id.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
@@ -27,7 +27,7 @@ public final class ServiceCommands extends GroupCommand {
         super(context);
     }
 
-    /** All of {@code store service}. */
+    /** Builds {@code store service} with its subcommands. */
     public static CommandLine tree(Context context) {
         return new CommandLine(new ServiceCommands(context))
                 .addSubcommand(new ServiceRegister(context))

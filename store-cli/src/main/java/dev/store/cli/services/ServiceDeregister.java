@@ -13,7 +13,8 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-@Command(name = "deregister", header = "Remove an instance; exit code 1 if there is none.")
+/** The {@code store service deregister} command: deregister an instance. */
+@Command(name = "deregister", header = "Deregister an instance. The exit code is 1 if it does not exist.")
 final class ServiceDeregister extends CallCommand {
     @Mixin
     final InstanceName name = new InstanceName();

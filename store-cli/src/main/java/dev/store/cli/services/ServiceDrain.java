@@ -14,9 +14,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/** The {@code store service drain} command: drain an instance, so that it receives no new calls. */
 @Command(
         name = "drain",
-        header = "Keep new callers away from an instance, or let them in again.",
+        header = "Drain an instance, so that it receives no new calls.",
         footer = {
             "",
             "Examples:",
@@ -27,7 +28,7 @@ final class ServiceDrain extends CallCommand {
     @Mixin
     final InstanceName name = new InstanceName();
 
-    @Option(names = "--off", order = 1, description = "Let callers in again.")
+    @Option(names = "--off", order = 1, description = "Stop draining, so that the instance receives calls again.")
     boolean off;
 
     ServiceDrain(Context context) {

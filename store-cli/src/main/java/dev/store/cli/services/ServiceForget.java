@@ -11,12 +11,13 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store service forget} command: delete a service that has no instances, and its policy. */
 @Command(
         name = "forget",
-        header = "Forget a service that has no instances, with its policy.",
-        description = "A service stays known when its last instance has gone, until it is forgotten.")
+        header = "Delete a service that has no instances, and its policy.",
+        description = "A service remains listed after its last instance is removed, until you delete it with this command.")
 final class ServiceForget extends CallCommand {
-    @Parameters(index = "0", paramLabel = "SERVICE", description = "The service.")
+    @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
     String service = "";
 
     ServiceForget(Context context) {

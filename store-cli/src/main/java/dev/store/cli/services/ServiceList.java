@@ -14,10 +14,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store service list} command: list the services of the namespace, with instance counts by status. */
 @Command(
         name = "list",
-        header = "List the services of the namespace, with how many instances are how.",
-        description = "Answered from the memory of the member asked, unless --linearizable is given.")
+        header = "List the services of the namespace, with instance counts by status.",
+        description = "Reads the contacted member's local state, unless you pass --linearizable. PROTECTED means that"
+                + " the service is below its panic threshold (see `store service policy --help`). CHANGED is the"
+                + " revision of the last change.")
 final class ServiceList extends CallCommand {
     private static final Columns<ServiceSummary> COLUMNS = new Columns<ServiceSummary>()
             .text("SERVICE", "service", ServiceSummary::getService)
@@ -30,7 +33,7 @@ final class ServiceList extends CallCommand {
             .cell("PROTECTED", service -> service.getProtected() ? "yes" : "")
             .number("CHANGED", "last_change_revision", ServiceSummary::getLastChangeRevision);
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Only names that start with it.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "List only names with this prefix.")
     String prefix = "";
 
     @Mixin

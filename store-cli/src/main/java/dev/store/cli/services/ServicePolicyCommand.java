@@ -30,12 +30,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store service policy} command: show or change the load-balancing and protection policy of a service. */
 @Command(
         name = "policy",
-        header = "Show or change what holds for a service as a whole.",
+        header = "Show or change the load-balancing and protection policy of a service.",
         description = {
-            "Without options the policy is shown. Options change what they name and leave the rest as it is. A change is",
-            "pushed to all who watch the service; clients balance by it from then on."
+            "Without options, shows the policy. Each option changes one setting and keeps the others.",
+            "Changes are pushed to the service's subscribers, which apply them immediately."
         },
         footer = {
             "",
@@ -45,7 +46,7 @@ import picocli.CommandLine.Parameters;
             "  store service policy payments --clear"
         })
 final class ServicePolicyCommand extends CallCommand {
-    @Parameters(index = "0", paramLabel = "SERVICE", description = "The service, which need not have instances.")
+    @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name. The service need not have instances.")
     String service = "";
 
     @Option(
@@ -53,7 +54,8 @@ final class ServicePolicyCommand extends CallCommand {
             paramLabel = "PERCENT",
             order = 1,
             description =
-                    "Below this share of healthy instances all are returned and none is removed; 0: never. Default: 30.")
+                    "Panic threshold: below this percentage of healthy instances, all are returned and"
+                            + " none is removed; 0 disables it. Default: 30.")
     @Nullable
     Integer protect;
 
@@ -61,7 +63,7 @@ final class ServicePolicyCommand extends CallCommand {
             names = "--protect-hold",
             paramLabel = "TIME",
             order = 2,
-            description = "How long protection holds a removal back. Default: 1h.")
+            description = "How long protection delays the removal of an instance. Default: 1h.")
     @Nullable
     String protectHold;
 
@@ -69,8 +71,8 @@ final class ServicePolicyCommand extends CallCommand {
             names = "--balancing",
             paramLabel = "NAME",
             order = 3,
-            description = "round-robin, random, weighted, least-requests, peak-ewma, consistent-hash, or client: the"
-                    + " client's own choice. Default: client.")
+            description = "Load-balancing algorithm: round-robin, random, weighted, least-requests, peak-ewma,"
+                    + " consistent-hash, or client (each client chooses). Default: client.")
     @Nullable
     String balancing;
 
@@ -78,7 +80,7 @@ final class ServicePolicyCommand extends CallCommand {
             names = "--zone-preference",
             paramLabel = "ON|OFF",
             order = 4,
-            description = "Whether instances of the caller's zone come first. Default: on.")
+            description = "Whether to prefer instances in the caller's zone. Default: on.")
     @Nullable
     String zonePreference;
 
@@ -86,7 +88,7 @@ final class ServicePolicyCommand extends CallCommand {
             names = "--zone-min-healthy",
             paramLabel = "N",
             order = 5,
-            description = "Least healthy instances in a zone for it to be preferred. Default: 1.")
+            description = "Minimum number of healthy instances for a zone to be preferred. Default: 1.")
     @Nullable
     Integer zoneMinHealthy;
 
@@ -94,7 +96,7 @@ final class ServicePolicyCommand extends CallCommand {
             names = "--default-version",
             paramLabel = "VERSION",
             order = 6,
-            description = "What callers get who ask for no version; empty: any.")
+            description = "Version for callers that request none; empty means any version.")
     @Nullable
     String defaultVersion;
 
@@ -102,7 +104,7 @@ final class ServicePolicyCommand extends CallCommand {
             names = "--eject-after",
             paramLabel = "N",
             order = 7,
-            description = "Failed calls in a row after which a caller leaves an instance out; -1: never. Default: 5.")
+            description = "Eject an instance after this many consecutive failed calls; -1 disables it. Default: 5.")
     @Nullable
     Integer ejectAfter;
 
@@ -110,7 +112,7 @@ final class ServicePolicyCommand extends CallCommand {
             names = "--eject-errors",
             paramLabel = "PERCENT",
             order = 8,
-            description = "Share of failed calls for the same; -1: never. Default: 50.")
+            description = "Eject an instance at this percentage of failed calls; -1 disables it. Default: 50.")
     @Nullable
     Integer ejectErrors;
 
@@ -118,7 +120,7 @@ final class ServicePolicyCommand extends CallCommand {
             names = "--eject-for",
             paramLabel = "TIME",
             order = 9,
-            description = "How long it is left out the first time. Default: 10s.")
+            description = "Duration of the first ejection. Default: 10s.")
     @Nullable
     String ejectFor;
 
@@ -126,11 +128,11 @@ final class ServicePolicyCommand extends CallCommand {
             names = "--eject-most",
             paramLabel = "PERCENT",
             order = 10,
-            description = "Most instances left out at a time. Default: 50.")
+            description = "Maximum percentage of instances that are ejected at a time. Default: 50.")
     @Nullable
     Integer ejectMost;
 
-    @Option(names = "--clear", order = 11, description = "Go back to the defaults.")
+    @Option(names = "--clear", order = 11, description = "Reset the policy to the defaults.")
     boolean clear;
 
     ServicePolicyCommand(Context context) {
@@ -141,7 +143,7 @@ final class ServicePolicyCommand extends CallCommand {
     protected int run(Calls calls) throws IOException {
         List<Consumer<ServicePolicy.Builder>> changes = changes();
         if (clear && !changes.isEmpty()) {
-            throw new IllegalArgumentException("--clear (expected: alone, or the options that change something)");
+            throw new IllegalArgumentException("--clear: combined with other settings (expected: --clear alone)");
         }
         if (clear) {
             return set(calls, null);
@@ -260,7 +262,7 @@ final class ServicePolicyCommand extends CallCommand {
         return ExitCode.OK;
     }
 
-    /** What holds, defaults included, by the names of the fields of {@code ServicePolicy}. */
+    /** Returns the effective settings, including defaults, keyed by the field names of {@code ServicePolicy}. */
     private static Map<String, Object> settings(ServicePolicy policy) {
         OutlierPolicy outliers = policy.getOutliers();
         Map<String, Object> settings = new LinkedHashMap<>();

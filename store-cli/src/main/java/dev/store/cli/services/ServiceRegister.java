@@ -34,13 +34,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store service register} command: register a service instance, and optionally keep it alive. */
 @Command(
         name = "register",
-        header = "Register an instance, and keep it alive.",
+        header = "Register a service instance, and optionally keep it alive.",
         description = {
-            "Without --ttl the instance is persistent: it stays until it is deregistered. With --ttl it is kept alive",
-            "until ^C, or while COMMAND runs, and deregistered then; the exit code is that of COMMAND. Told to end, it",
-            "deregisters the instance and then ends COMMAND."
+            "Without --ttl, the instance is persistent and stays until it is deregistered. With --ttl,"
+                    + " it is kept alive until Ctrl-C or until COMMAND exits, and is then deregistered.",
+            "The exit code is that of COMMAND.",
+            "On SIGINT or SIGTERM, the instance is deregistered first, and then COMMAND is terminated."
         },
         footer = {
             "",
@@ -52,32 +54,32 @@ import picocli.CommandLine.Parameters;
         })
 final class ServiceRegister extends StreamCommand {
     private static final Duration FAREWELL = Duration.ofSeconds(2);
-    /** Time between SIGTERM and SIGKILL for the command. */
+    /** The time between SIGTERM and SIGKILL for the child command. */
     private static final long GRACE_MILLIS = 5_000;
 
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
-    @Parameters(index = "0", paramLabel = "SERVICE", description = "The service.")
+    @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
     String service = "";
 
-    @Parameters(index = "1", paramLabel = "ADDRESS:PORT", description = "Where callers reach it.")
+    @Parameters(index = "1", paramLabel = "ADDRESS:PORT", description = "Address at which callers reach the instance.")
     String address = "";
 
-    @Parameters(index = "2..*", arity = "0..*", paramLabel = "COMMAND", description = "Runs while it is registered.")
+    @Parameters(index = "2..*", arity = "0..*", paramLabel = "COMMAND", description = "Command to run while the instance is registered, after --.")
     List<String> command = List.of();
 
-    @Option(names = "--node", paramLabel = "NODE", order = 1, description = "Its node. Default: this host's name.")
+    @Option(names = "--node", paramLabel = "NODE", order = 1, description = "Node of the instance. Default: this host's name.")
     String node = "";
 
-    @Option(names = "--id", paramLabel = "ID", order = 2, description = "Its id on the node. Default: its port.")
+    @Option(names = "--id", paramLabel = "ID", order = 2, description = "Instance id, unique on its node. Default: the port.")
     String id = "";
 
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
             order = 3,
-            description = "Ephemeral: critical without a heartbeat for so long, 1s to 1d.")
+            description = "Make the instance ephemeral: it becomes critical after this time without a heartbeat, 1s to 1d.")
     @Nullable
     String ttl;
 
@@ -85,7 +87,8 @@ final class ServiceRegister extends StreamCommand {
             names = "--deregister-after",
             paramLabel = "TIME",
             order = 4,
-            description = "Removed after being critical for so long. Default: 60s with --ttl, else never.")
+            description = "Deregister the instance after it has been critical for this long. Default: 60s with --ttl,"
+                    + " else never.")
     @Nullable
     String deregisterAfter;
 
@@ -94,33 +97,33 @@ final class ServiceRegister extends StreamCommand {
             parameterConsumer = NamedValues.class,
             paramLabel = "NAME=NUMBER",
             order = 5,
-            description = "A further port.")
+            description = "Additional named port; may be repeated.")
     Map<String, Integer> ports = Map.of();
 
     @Option(
             names = "--protocol",
             paramLabel = "NAME",
             order = 5,
-            description = "What the first port speaks, such as grpc: proxies call by HTTP/1.1 unless told.")
+            description = "Protocol of the main port, such as grpc. By default, proxies use HTTP/1.1.")
     String protocol = "";
 
-    @Option(names = "--version", paramLabel = "VERSION", order = 6, description = "Its version.")
+    @Option(names = "--version", paramLabel = "VERSION", order = 6, description = "Version of the instance.")
     String version = "";
 
-    @Option(names = "--zone", paramLabel = "ZONE", order = 7, description = "Its zone.")
+    @Option(names = "--zone", paramLabel = "ZONE", order = 7, description = "Zone of the instance.")
     String zone = "";
 
-    @Option(names = "--region", paramLabel = "REGION", order = 8, description = "Its region.")
+    @Option(names = "--region", paramLabel = "REGION", order = 8, description = "Region of the instance.")
     String region = "";
 
     @Option(
             names = "--weight",
             paramLabel = "N",
             order = 9,
-            description = "Share of the load, 1 to 6553500; default 100.")
+            description = "Load-balancing weight, 1 to 6553500. Default: 100.")
     int weight;
 
-    @Option(names = "--tag", split = ",", paramLabel = "TAG", order = 10, description = "A tag.")
+    @Option(names = "--tag", split = ",", paramLabel = "TAG", order = 10, description = "Tag; may be repeated.")
     List<String> tags = List.of();
 
     @Option(
@@ -128,21 +131,21 @@ final class ServiceRegister extends StreamCommand {
             parameterConsumer = NamedValues.class,
             paramLabel = "NAME=VALUE",
             order = 11,
-            description = "An entry of its metadata.")
+            description = "Metadata entry; may be repeated.")
     Map<String, String> metadata = Map.of();
 
     @Option(
             names = "--check",
             paramLabel = "NAME",
             order = 12,
-            description = "A check whose status is reported by store service check.")
+            description = "Add a health check whose status you report with `store service check`.")
     List<String> checks = List.of();
 
     @Option(
             names = "--http-check",
             paramLabel = "PATH",
             order = 13,
-            description = "Members GET it every 10 s, where checks.enabled allows.")
+            description = "Add an HTTP health check. Members GET this path every 10 s, if checks.enabled allows it.")
     @Nullable
     String httpCheck;
 
@@ -189,7 +192,7 @@ final class ServiceRegister extends StreamCommand {
             deregister(registered);
             throw e;
         }
-        // Callers first: they go elsewhere while the command finishes what it has begun.
+        // Deregister first, so that callers move to other instances while the command finishes its work.
         Thread farewell = new Thread(
                 () -> {
                     deregister(registered);
@@ -210,7 +213,7 @@ final class ServiceRegister extends StreamCommand {
         return exitCode;
     }
 
-    /** The name of the host: the variable, which shells do not hand on, or what the system says. */
+    /** Returns $HOSTNAME, which shells do not export by default, or else the system's host name. */
     private String host() throws IOException {
         String exported = context.environment().getOrDefault("HOSTNAME", "");
         if (!exported.isEmpty()) {
@@ -227,7 +230,7 @@ final class ServiceRegister extends StreamCommand {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            // The cluster finds out by itself when the heartbeats are missing.
+            // The cluster will detect the missing heartbeats.
             registered.letGo();
         }
     }
@@ -289,8 +292,8 @@ final class ServiceRegister extends StreamCommand {
         } else {
             context.println("registered " + service + " " + node + " " + id);
             replaced.ifPresent(before -> context.err()
-                    .println("store: it takes the place of the instance at " + Text.harmless(before)
-                            + "; if that is another one, give each its own --node or --id"));
+                    .println("store: this replaces the instance at " + Text.harmless(before)
+                            + "; if that is a different instance, give each its own --node or --id"));
         }
         context.out().flush();
     }

@@ -20,18 +20,20 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store service resolve} command: list the matching instances of a service. */
 @Command(
         name = "resolve",
-        header = "Print the instances of a service that fit.",
+        header = "List the matching instances of a service.",
         description = {
-            "Those that pass or warn and do not drain, unless told otherwise. Answered from the memory of the member",
-            "asked, unless --linearizable is given. Exit code 1 if there is none."
+            "By default, lists the instances that are passing or warning, and not draining. Reads the"
+                    + " contacted member's local state, unless you pass --linearizable.",
+            "The exit code is 1 if no instance matches."
         },
         footer = {
             "",
             "Examples:",
             "  store service resolve payments",
-            "  store service resolve payments --every            also critical and draining ones",
+            "  store service resolve payments --every            includes critical and draining instances",
             "  store service resolve payments --tag blue --version 2",
             "  store service resolve payments --caller-zone eu-1a"
         })
@@ -49,29 +51,29 @@ final class ServiceResolve extends CallCommand {
             .cell("WEIGHT", state -> Long.toString(ServiceText.weight(state.getInstance())))
             .rightAligned();
 
-    @Parameters(index = "0", paramLabel = "SERVICE", description = "The service.")
+    @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
     String service = "";
 
-    @Option(names = "--every", order = 1, description = "Whatever their status, also those that drain.")
+    @Option(names = "--every", order = 1, description = "Include instances of any status, and draining instances.")
     boolean every;
 
     @Option(
             names = "--status",
             paramLabel = "STATUS",
             order = 2,
-            description = "Wanted status: passing, warning or critical; may be given several times.")
+            description = "Filter by status: passing, warning or critical; may be repeated.")
     List<String> statuses = List.of();
 
-    @Option(names = "--tag", split = ",", paramLabel = "TAG", order = 3, description = "Wanted tag; all of several.")
+    @Option(names = "--tag", split = ",", paramLabel = "TAG", order = 3, description = "Filter by tag; may be repeated, and all must match.")
     List<String> tags = List.of();
 
-    @Option(names = "--version", paramLabel = "VERSION", order = 4, description = "Wanted version.")
+    @Option(names = "--version", paramLabel = "VERSION", order = 4, description = "Filter by version.")
     String version = "";
 
-    @Option(names = "--zone", paramLabel = "ZONE", order = 5, description = "Wanted zone.")
+    @Option(names = "--zone", paramLabel = "ZONE", order = 5, description = "Filter by zone.")
     String zone = "";
 
-    @Option(names = "--region", paramLabel = "REGION", order = 6, description = "Wanted region.")
+    @Option(names = "--region", paramLabel = "REGION", order = 6, description = "Filter by region.")
     String region = "";
 
     @Option(
@@ -79,16 +81,16 @@ final class ServiceResolve extends CallCommand {
             parameterConsumer = NamedValues.class,
             paramLabel = "NAME=VALUE",
             order = 7,
-            description = "Wanted metadata; all of several.")
+            description = "Filter by metadata; may be repeated, and all must match.")
     Map<String, String> metadata = Map.of();
 
-    @Option(names = "--caller-zone", paramLabel = "ZONE", order = 8, description = "Prefer this zone.")
+    @Option(names = "--caller-zone", paramLabel = "ZONE", order = 8, description = "Prefer instances in this zone.")
     String callerZone = "";
 
-    @Option(names = "--caller-region", paramLabel = "REGION", order = 9, description = "Prefer this region next.")
+    @Option(names = "--caller-region", paramLabel = "REGION", order = 9, description = "After the zone, prefer instances in this region.")
     String callerRegion = "";
 
-    @Option(names = "--limit", paramLabel = "N", order = 10, description = "At most so many. Default: all.")
+    @Option(names = "--limit", paramLabel = "N", order = 10, description = "Maximum number of instances. Default: all.")
     int limit;
 
     @Mixin
@@ -121,12 +123,12 @@ final class ServiceResolve extends CallCommand {
 
     private void print(ResolveResponse response) throws IOException {
         if (response.getProtected() && !json()) {
-            context.err().println("store: protected: too few instances of " + service + " are healthy, these are all");
+            context.err().println("store: protected: too few instances of " + service + " are healthy, so all instances are listed");
         }
         Listing<InstanceState> instances = listing("instances", COLUMNS);
         instances.add(response.getInstancesList());
         instances.print(
-                response.getKnown() ? "no instance of " + service + " fits" : "no such service: " + service,
+                response.getKnown() ? "no instance of " + service + " matches" : "no such service: " + service,
                 document -> document.field("revision", response.getHeader().getRevision())
                         .field("service", service)
                         .field("known", response.getKnown())

@@ -11,16 +11,16 @@ import dev.store.cli.print.Text;
 import java.util.Locale;
 import java.util.TreeMap;
 
-/** Services and instances, as text and as JSON. */
+/** Formats service instances and health checks as text and as JSON. */
 final class ServiceText {
     private ServiceText() {}
 
-    /** A status as people write it. */
+    /** Formats a health status. */
     static String status(HealthStatus status) {
         return status.name().replace("HEALTH_STATUS_", "").toLowerCase(Locale.ROOT);
     }
 
-    /** A status that was written by a person. */
+    /** Parses a health status. */
     static HealthStatus status(String option, String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "passing" -> HealthStatus.HEALTH_STATUS_PASSING;
@@ -32,7 +32,7 @@ final class ServiceText {
         };
     }
 
-    /** Address with the first port, and the other ports by name. */
+    /** Formats the address with the main port, followed by the named ports. */
     static String address(Instance instance) {
         StringBuilder text = new StringBuilder(instance.getAddress());
         for (int i = 0; i < instance.getPortsCount(); i++) {
@@ -42,7 +42,7 @@ final class ServiceText {
         return text.toString();
     }
 
-    /** A status, and whether callers are kept away. */
+    /** Formats the health status and whether the instance is draining. */
     static String condition(InstanceState state) {
         boolean byNode = state.getStatus() != HealthStatus.HEALTH_STATUS_PASSING
                 && state.getStatus() == state.getNode().getStatus();
@@ -52,17 +52,17 @@ final class ServiceText {
                 + (state.getDrainedByNode() ? " (node)" : "");
     }
 
-    /** How long ago a moment was. */
+    /** Formats the time since a timestamp. */
     static String age(long sinceMillis) {
         return Text.duration(Math.max(0, System.currentTimeMillis() - sinceMillis));
     }
 
-    /** Its share of the load, of which 100 is the usual one. */
+    /** Returns the load-balancing weight, which defaults to 100. */
     static long weight(Instance instance) {
         return instance.getWeight() == 0 ? 100 : instance.getWeight();
     }
 
-    /** Fields of an instance within an object that was begun. */
+    /** Writes the fields of an instance into the current JSON object. */
     static Json instance(Json json, InstanceState state) {
         Instance instance = state.getInstance();
         json.field("service", instance.getService())
@@ -109,7 +109,7 @@ final class ServiceText {
         return origin.fields(json);
     }
 
-    /** Fields of a check within an object that was begun. */
+    /** Writes the fields of a check into the current JSON object. */
     static Json check(Json json, CheckState check) {
         return json.field("name", check.getName())
                 .field("status", status(check.getStatus()))

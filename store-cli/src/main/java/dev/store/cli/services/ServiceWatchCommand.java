@@ -18,28 +18,30 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store service watch} command: print the instances of a service, then each change. */
 @Command(
         name = "watch",
-        header = "Print the instances of a service, then every change as it happens.",
+        header = "Print the instances of a service, then each change.",
         description = {
-            "Without SERVICE, all services of the namespace. Goes on when members fail, until ^C (exit code 130).",
-            "Changes that follow quickly may be shown as one. With -o json each is one document on one line."
+            "Without SERVICE, watches all services of the namespace. Runs until Ctrl-C (exit code 130),"
+                    + " and continues when members fail.",
+            "Rapid changes may be coalesced. With -o json, each change is one document on one line."
         },
         footer = {
             "",
             "Examples:",
             "  store service watch payments",
             "  store service watch                  all services with their instances",
-            "  store service watch --names          which services there are"
+            "  store service watch --names          only the service names"
         })
 final class ServiceWatchCommand extends StreamCommand {
-    @Parameters(index = "0", arity = "0..1", paramLabel = "SERVICE", description = "The service. Default: all.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "SERVICE", description = "Service name. Default: all services.")
     String service = "";
 
-    @Option(names = "--names", order = 1, description = "Services only, without their instances.")
+    @Option(names = "--names", order = 1, description = "Watch only the service names, without instances.")
     boolean names;
 
-    @Option(names = "--limit", paramLabel = "N", order = 2, description = "End after N lines, with exit code 0.")
+    @Option(names = "--limit", paramLabel = "N", order = 2, description = "Exit with code 0 after N lines.")
     long limit;
 
     ServiceWatchCommand(Context context) {
@@ -107,11 +109,11 @@ final class ServiceWatchCommand extends StreamCommand {
         public void onInterrupted(StoreException cause) {
             int exit = ExitCode.of(cause.code());
             if (exit == ExitCode.USAGE || (exit == ExitCode.DENIED && !begun)) {
-                // Asked again, members would say the same.
+                // A retry would fail with the same error.
                 ended.completeExceptionally(cause);
                 return;
             }
-            context.err().println("store: interrupted, goes on by itself: " + cause.getMessage());
+            context.err().println("store: interrupted, reconnecting: " + cause.getMessage());
             context.err().flush();
         }
 

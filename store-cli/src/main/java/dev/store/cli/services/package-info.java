@@ -1,4 +1,4 @@
-/** {@code store service}. */
+/** The {@code store service} commands for service registration and discovery. */
 @NullMarked
 package dev.store.cli.services;
 

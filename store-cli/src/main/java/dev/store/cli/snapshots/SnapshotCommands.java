@@ -5,10 +5,10 @@ import dev.store.cli.command.GroupCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code store snapshot …}: a consistent copy of everything, in one file. */
+/** The {@code store snapshot} command group: back up the cluster to a file, or restore a backup. */
 @Command(
         name = "snapshot",
-        header = "Save everything to a file, and make a new cluster of it.",
+        header = "Back up the cluster to a file, or restore a backup.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {"", "Examples:", "  store snapshot save backup.store", "  store snapshot restore --help"})
 public final class SnapshotCommands extends GroupCommand {
@@ -16,7 +16,7 @@ public final class SnapshotCommands extends GroupCommand {
         super(context);
     }
 
-    /** All of {@code store snapshot}. */
+    /** Builds {@code store snapshot} with its subcommands. */
     public static CommandLine tree(Context context) {
         return new CommandLine(new SnapshotCommands(context))
                 .addSubcommand(new SnapshotSave(context))

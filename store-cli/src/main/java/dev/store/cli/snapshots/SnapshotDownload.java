@@ -53,19 +53,19 @@ final class SnapshotDownload implements Closeable {
         progress();
     }
 
-    /** Checks what came, makes it durable and gives it its name. */
+    /** Verifies the checksum, syncs the file and renames it to its final name. */
     void complete() throws IOException {
         byte[] computed = digest.digest();
         sha256 = HexFormat.of().formatHex(computed);
         if (!MessageDigest.isEqual(computed, announced)) {
             throw new LocalFailure(
                     "SNAPSHOT_DAMAGED",
-                    "the snapshot came damaged or cut off: sha256 " + sha256 + " (expected: "
+                    "the snapshot is corrupt or truncated: sha256 " + sha256 + " (expected: "
                             + (announced.length == 0
-                                    ? "one at its end"
+                                    ? "a checksum at the end of the stream"
                                     : HexFormat.of().formatHex(announced))
                             + ")",
-                    "No usable snapshot was saved. Try again, or from another member with --endpoints.",
+                    "No usable snapshot was saved. Try again, or choose another member with --endpoints.",
                     ExitCode.FAILED);
         }
         target.commit();
@@ -80,7 +80,7 @@ final class SnapshotDownload implements Closeable {
         return revision;
     }
 
-    /** Whether it may lack what was acknowledged before. */
+    /** Returns whether the snapshot may lack acknowledged writes. */
     boolean maybeBehind() {
         return maybeBehind;
     }

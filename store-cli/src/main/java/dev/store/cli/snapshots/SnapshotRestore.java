@@ -4,8 +4,11 @@ import dev.store.cli.command.Context;
 import dev.store.cli.command.ServerCommand;
 import picocli.CommandLine.Command;
 
-/** Only what {@code store snapshot --help} and completion show: bin/store gives this command to the server. */
-@Command(name = "restore", header = "Make a new cluster's data folder of a saved file.")
+/**
+ * A placeholder that lists {@code store snapshot restore} in the help and in completion. bin/store runs the real
+ * command.
+ */
+@Command(name = "restore", header = "Create the data directory of a new cluster from a snapshot file.")
 final class SnapshotRestore extends ServerCommand {
     SnapshotRestore(Context context) {
         super(context);

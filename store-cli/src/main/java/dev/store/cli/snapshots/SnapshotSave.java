@@ -18,12 +18,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store snapshot save} command: save a consistent snapshot of the cluster's state to a file. */
 @Command(
         name = "save",
-        header = "Save a consistent copy of the cluster's state to a file.",
+        header = "Save a consistent snapshot of the cluster's state to a file.",
         description = {
-            "The copy is checked against the SHA-256 that the member sends, written to FILE.part, flushed to disk",
-            "and only then renamed to FILE. It holds all that was acknowledged before, whichever member is asked.",
+            "The snapshot is written to a temporary file, verified against the member's SHA-256, synced"
+                    + " to disk and then renamed to FILE.",
+            "It contains all writes that were acknowledged before the command, whichever member serves it.",
             "Only you can read FILE. A pipe, such as /dev/stdout, is written directly."
         },
         footer = {
@@ -31,24 +33,24 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  store snapshot save backup.store",
             "  store snapshot save backup.store --endpoints 127.0.0.1:7410   from that member",
-            "  store snapshot save rescue.store --stale                        when a majority is lost for good"
+            "  store snapshot save rescue.store --stale                        after a permanent loss of quorum"
         })
 final class SnapshotSave extends CallCommand {
     private static final long SILENCE_MILLIS = 30_000;
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "Where to save it.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "File to write.")
     Path file = Path.of("");
 
     @Option(
             names = {"-f", "--force"},
             order = 1,
-            description = "Replace FILE if it exists.")
+            description = "Overwrite FILE if it exists.")
     boolean force;
 
     @Option(
             names = "--stale",
             order = 2,
-            description = "Save what one member has if no majority runs. The last changes may be missing.")
+            description = "If there is no quorum, save one member's local state. The latest writes may be missing.")
     boolean stale;
 
     SnapshotSave(Context context) {
@@ -58,13 +60,13 @@ final class SnapshotSave extends CallCommand {
     @Override
     protected int run(Calls calls) throws IOException {
         if (Files.isDirectory(file)) {
-            throw new IllegalArgumentException("FILE: " + file + " is a folder (expected: a file)");
+            throw new IllegalArgumentException("FILE: " + file + " is a directory (expected: a file)");
         }
         if (Files.exists(file) && !force && !SnapshotTarget.isStream(file)) {
             throw new LocalFailure(
                     "FILE_EXISTS",
                     file + " exists",
-                    "Choose another name, or replace it with --force.",
+                    "Choose another name, or overwrite the file with --force.",
                     ExitCode.CONFLICT);
         }
         try (SnapshotDownload download = new SnapshotDownload(SnapshotTarget.open(file), context)) {
@@ -97,7 +99,8 @@ final class SnapshotSave extends CallCommand {
                 new LocalFailure(
                         e.code().name(),
                         String.valueOf(e.getMessage()),
-                        "No majority answers. If it is lost for good, --stale saves what one member has.",
+                        "The cluster has no quorum. If the loss is permanent, use --stale to save one"
+                                + " member's local state.",
                         ExitCode.of(e.code()));
             default -> e;
         };
@@ -121,8 +124,8 @@ final class SnapshotSave extends CallCommand {
         }
         if (download.maybeBehind()) {
             context.err()
-                    .println("No majority of the members answers: this is what " + calls.endpoint()
-                            + " has. The last changes may be missing.");
+                    .println("The cluster has no quorum: this is the local state of " + calls.endpoint()
+                            + ". The latest writes may be missing.");
         }
     }
 

@@ -1,4 +1,4 @@
-/** {@code store snapshot}. */
+/** The {@code store snapshot} commands for backup and restore. */
 @NullMarked
 package dev.store.cli.snapshots;
 

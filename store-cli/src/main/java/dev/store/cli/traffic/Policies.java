@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/** Policies as the entries of configuration that they are. */
+/** Maps traffic policies to the configuration entries that store them, and prints the results of policy changes. */
 final class Policies {
     static final String GROUP = "store.traffic";
 
@@ -24,7 +24,7 @@ final class Policies {
         return ConfigKey.newBuilder().setGroup(GROUP).setName(service).build();
     }
 
-    /** Makes a call about policies that are there, as who types their services thinks. */
+    /** Makes a configuration call, and rewords a not-found error in terms of the service instead of the entry. */
     static <Q extends MessageLite, R extends MessageLite> R ask(Calls calls, Method<Q, R> method, Q request) {
         try {
             return calls.unary(method, request);
@@ -37,16 +37,16 @@ final class Policies {
             String service = said.substring(start.length()).replaceFirst(" \\(expected: .*", "");
             throw new StoreException(
                     e.code(),
-                    "service: \"" + service + "\" has no traffic policy (expected: one that store traffic list shows)",
+                    "service: \"" + service + "\" has no traffic policy (expected: a service that `store traffic list` shows)",
                     e.details(),
                     null);
         }
     }
 
     /**
-     * Prints what became of policies.
+     * Prints the result of a policy change.
      *
-     * @param notes what people should know, by service
+     * @param notes additional remarks for the user, by service
      */
     static void print(
             CallCommand command,

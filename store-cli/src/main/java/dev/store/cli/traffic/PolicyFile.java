@@ -25,25 +25,25 @@ import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /**
- * A file with the policies of one or more services, each a document of YAML or JSON that names its service. Files come as editors
- * save them: with a byte-order mark, with Windows' line ends, in UTF-16.
+ * Parses a file of traffic policies, with one YAML or JSON document per service. The file may have a byte-order mark,
+ * Windows line endings or UTF-16 encoding.
  */
 final class PolicyFile {
     private static final int MAX_BYTES = 4 * Limits.CONFIG_CONTENT_BYTES;
 
-    /** Begins or ends a document wherever it stands, even in a text of several lines: YAML 1.2.2, section 9.1. */
+    /** Matches a document marker, which applies even inside a multi-line scalar (YAML 1.2.2, section 9.1). */
     private static final Pattern MARKER = Pattern.compile("(?m)^(?:---|\\.\\.\\.)(?:[ \\t]*(?:\\n|\\z)|(?=[ \\t]))");
 
     private static final Pattern CONTENT = Pattern.compile("(?m)^(?![ \\t]*(#|$)|%)");
 
     /**
-     * What a document says.
+     * The policy of one service.
      *
-     * @param text with the name of the service in it, where it is YAML
+     * @param text the document; block-style YAML always includes the service name
      */
     record Policy(String service, String text) {}
 
-    /** A document, and how many lines of the file stand before it. */
+    /** A document and the number of lines before it in the file. */
     private record Part(String text, int linesBefore) {}
 
     private final String path;
@@ -55,17 +55,17 @@ final class PolicyFile {
     }
 
     /**
-     * Reads the policies of a file.
+     * Reads all policies of a file.
      *
-     * @param path {@code -} for standard input
-     * @param service whose policy it is, for a file that does not say; null if it must
+     * @param path the file, or {@code -} for standard input
+     * @param service the service, for a file that does not name one; null if the file must name it
      */
     static List<Policy> read(Context context, String path, @Nullable String service) throws IOException {
         ByteString bytes = Input.file(context, path, MAX_BYTES);
         return new PolicyFile(path, service).policies(bytes);
     }
 
-    /** The policy of one service, from a file that may hold those of others too. */
+    /** Reads the policy of one service from a file that may also hold other policies. */
     static Policy of(Context context, String path, String service) throws IOException {
         PolicyFile file = new PolicyFile(path, null);
         List<Part> parts = parts(file.text(Input.file(context, path, MAX_BYTES)));
@@ -77,17 +77,17 @@ final class PolicyFile {
                 .filter(policy -> policy.service.equals(service))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        file.path + ": holds no policy of " + service + " (expected: one)"));
+                        file.path + ": contains no policy for " + service + " (expected: one)"));
     }
 
     private List<Policy> policies(ByteString bytes) {
         List<Part> parts = parts(text(bytes));
         if (parts.isEmpty()) {
-            throw new IllegalArgumentException(path + ": holds no policy (expected: fields such as service, routes)");
+            throw new IllegalArgumentException(path + ": contains no policy (expected: fields such as service, routes)");
         }
         if (service != null && parts.size() > 1) {
             throw new IllegalArgumentException(
-                    path + ": holds " + parts.size() + " policies (expected: one, that of " + service + ")");
+                    path + ": contains " + parts.size() + " policies (expected: only the policy for " + service + ")");
         }
         List<Policy> policies = new ArrayList<>();
         Set<String> seen = new HashSet<>();
@@ -95,7 +95,7 @@ final class PolicyFile {
             Policy policy = policy(part);
             if (!seen.add(policy.service)) {
                 throw new IllegalArgumentException(
-                        at(part.linesBefore + 1) + "service " + policy.service + " stands twice (expected: once)");
+                        at(part.linesBefore + 1) + "service " + policy.service + " appears twice (expected: once)");
             }
             policies.add(policy);
         }
@@ -108,7 +108,7 @@ final class PolicyFile {
                 && (bytes.byteAt(0) & 0xff) + (bytes.byteAt(1) & 0xff) == 0xfe + 0xff
                 && ((bytes.byteAt(0) & 0xff) == 0xff || (bytes.byteAt(0) & 0xff) == 0xfe);
         if (utf16) {
-            // Of which the mark says the order.
+            // The byte-order mark determines the endianness.
             text = bytes.toString(StandardCharsets.UTF_16);
         } else {
             try {

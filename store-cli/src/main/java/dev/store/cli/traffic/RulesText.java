@@ -9,7 +9,7 @@ import dev.store.cli.print.Text;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What holds for a call, in words and as fields. */
+/** Formats the timeout, retry, rate-limit and fault-injection rules of a route as text and as JSON. */
 final class RulesText {
     private RulesText() {}
 
@@ -33,15 +33,15 @@ final class RulesText {
         }
         TrafficFault fault = rules.getFault();
         if (fault.getDelayPercent() > 0) {
-            parts.add("for tests, " + fault.getDelayPercent() + "% wait " + Text.duration(fault.getDelayMs()));
+            parts.add("fault injection: " + fault.getDelayPercent() + "% wait " + Text.duration(fault.getDelayMs()));
         }
         if (fault.getAbortPercent() > 0) {
-            parts.add("for tests, " + fault.getAbortPercent() + "% fail with " + fault.getAbortStatus());
+            parts.add("fault injection: " + fault.getAbortPercent() + "% fail with " + fault.getAbortStatus());
         }
         return String.join(", ", parts);
     }
 
-    /** As fields of the object that is open; what does not hold is left out. */
+    /** Writes the rules into the current JSON object, omitting those that are not set. */
     static Json fields(Json json, TrafficRules rules) {
         if (rules.getTimeoutMs() > 0) {
             json.field("timeout_ms", rules.getTimeoutMs());

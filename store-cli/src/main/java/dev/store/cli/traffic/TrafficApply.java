@@ -26,26 +26,28 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store traffic apply} command: publish the traffic policies of a file atomically. */
 @Command(
         name = "apply",
-        header = "Publish the policies of a file: all of them, or none.",
+        header = "Publish the traffic policies of a file atomically.",
         description = {
-            "A file holds a policy in YAML or JSON, or several of them with a line of --- between. Each names its service.",
-            "What cannot work is refused with its place."
+            "The file holds one policy in YAML or JSON, or several separated by lines of ---. Each"
+                    + " policy names its service.",
+            "An invalid policy is rejected, and the error shows its location."
         },
         footer = {
             "",
             "Examples:",
             "  store traffic apply -f payments.yaml",
             "  store traffic apply -f payments.yaml --dry-run     shows what would change",
-            "  store traffic apply payments -f canary.yaml        the file names no service"
+            "  store traffic apply payments -f canary.yaml        if the file names no service"
         })
 final class TrafficApply extends CallCommand {
     @Parameters(
             index = "0",
             arity = "0..1",
             paramLabel = "SERVICE",
-            description = "Whose policy it is. Default: as the file says.")
+            description = "Service name. Default: the service that the file names.")
     @Nullable
     String service;
 
@@ -53,10 +55,10 @@ final class TrafficApply extends CallCommand {
             names = {"-f", "--file"},
             paramLabel = "FILE",
             order = 1,
-            description = "The file; - for standard input.")
+            description = "Policy file, or - for standard input.")
     String file = "";
 
-    @Option(names = "--dry-run", order = 2, description = "Only check, and show what would change.")
+    @Option(names = "--dry-run", order = 2, description = "Only validate, and show what would change.")
     boolean dryRun;
 
     @Mixin
@@ -100,7 +102,9 @@ final class TrafficApply extends CallCommand {
         return ExitCode.OK;
     }
 
-    /** What is right in itself may still lead to services that are not there yet. */
+    /**
+     * Returns the server's notes on a valid policy, for example about a destination service that does not exist yet.
+     */
     private List<String> notes(Calls calls, PolicyFile.Policy policy) {
         try {
             return calls.unary(
@@ -112,7 +116,7 @@ final class TrafficApply extends CallCommand {
                                     .build())
                     .getNotesList();
         } catch (StoreException e) {
-            // Who may publish may not be allowed to look, and it is done already.
+            // The caller may have permission to publish but not to read, and the publish has already succeeded.
             return List.of();
         }
     }

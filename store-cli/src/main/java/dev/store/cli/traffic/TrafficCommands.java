@@ -5,13 +5,15 @@ import dev.store.cli.command.GroupCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code store traffic …}. */
+/**
+ * The {@code store traffic} command group: manage traffic policies: routes, traffic splitting, timeouts and retries.
+ */
 @Command(
         name = "traffic",
-        header = "Steer calls of services: routes, shares, timeouts, retries.",
+        header = "Manage traffic policies: routes, traffic splitting, timeouts and retries.",
         description = {
-            "A service has at most one policy, in YAML or JSON. It is the configuration entry store.traffic/SERVICE, so",
-            "`store config` works with it too, as for gray releases."
+            "A service has at most one policy, in YAML or JSON. The policy is stored as the configuration entry",
+            "store.traffic/SERVICE, so you can also use `store config` on it, for example for a canary release."
         },
         synopsisSubcommandLabel = "COMMAND",
         footer = {
@@ -27,7 +29,7 @@ public final class TrafficCommands extends GroupCommand {
         super(context);
     }
 
-    /** All of {@code store traffic}. */
+    /** Builds {@code store traffic} with its subcommands. */
     public static CommandLine tree(Context context) {
         return new CommandLine(new TrafficCommands(context))
                 .addSubcommand(new TrafficApply(context))

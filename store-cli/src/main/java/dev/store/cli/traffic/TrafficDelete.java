@@ -17,12 +17,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store traffic delete} command: delete policies, so that calls go to all instances again. */
 @Command(
         name = "delete",
-        header = "Delete policies: calls go to all instances again.",
-        description = "The versions stay, and `store traffic rollback` brings the last one back.")
+        header = "Delete policies, so that calls go to all instances again.",
+        description = "The version history is kept, and `store traffic rollback` restores the last version.")
 final class TrafficDelete extends CallCommand {
-    @Parameters(index = "0..*", arity = "1..*", paramLabel = "SERVICE", description = "The service.")
+    @Parameters(index = "0..*", arity = "1..*", paramLabel = "SERVICE", description = "Service name.")
     List<String> services = List.of();
 
     @Mixin

@@ -15,20 +15,21 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store traffic diff} command: compare two versions of a policy. */
 @Command(
         name = "diff",
         header = "Compare two versions of a policy.",
         footer = {
             "",
             "Examples:",
-            "  store traffic diff payments           the newest with the one before",
-            "  store traffic diff payments 3         3 with the newest",
+            "  store traffic diff payments           the newest version and the previous one",
+            "  store traffic diff payments 3         version 3 and the newest",
             "  store traffic diff payments 3 5"
         })
 final class TrafficDiff extends CallCommand {
     private static final int LINES = 3;
 
-    @Parameters(index = "0", paramLabel = "SERVICE", description = "The service.")
+    @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
     String service = "";
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "FROM", description = "The older version.")

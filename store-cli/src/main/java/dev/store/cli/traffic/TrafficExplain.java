@@ -22,24 +22,27 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/**
+ * The {@code store traffic explain} command: explain how a request to a service would be routed, without sending it.
+ */
 @Command(
         name = "explain",
-        header = "Say where a call of a service would go, and why. Calls nobody.",
+        header = "Explain how a request to a service would be routed, without sending it.",
         footer = {
             "",
             "Examples:",
             "  store traffic explain payments /pay",
             "  store traffic explain payments /shop.Payments/Pay --method POST --header x-canary=yes",
-            "  store traffic explain payments /pay -f changed.yaml      by a policy that is not published"
+            "  store traffic explain payments /pay -f changed.yaml      with an unpublished policy"
         })
 final class TrafficExplain extends CallCommand {
-    @Parameters(index = "0", paramLabel = "SERVICE", description = "The service that is called.")
+    @Parameters(index = "0", paramLabel = "SERVICE", description = "Service to call.")
     String service = "";
 
-    @Parameters(index = "1", paramLabel = "PATH", description = "Path, with its query if it has one.")
+    @Parameters(index = "1", paramLabel = "PATH", description = "Request path, including any query string.")
     String path = "";
 
-    @Option(names = "--method", paramLabel = "METHOD", order = 1, description = "Method of HTTP. Default: GET.")
+    @Option(names = "--method", paramLabel = "METHOD", order = 1, description = "HTTP method. Default: GET.")
     String method = "";
 
     @Option(
@@ -47,14 +50,14 @@ final class TrafficExplain extends CallCommand {
             parameterConsumer = NamedValues.class,
             paramLabel = "NAME=VALUE",
             order = 2,
-            description = "A header of the call; may be repeated.")
+            description = "Request header; may be repeated.")
     Map<String, String> headers = new LinkedHashMap<>();
 
     @Option(
             names = "--host",
             paramLabel = "HOST",
             order = 3,
-            description = "The host that is called. Default: the name of the service.")
+            description = "Host of the request. Default: the service name.")
     String host = "";
 
     @Option(names = "--zone", paramLabel = "ZONE", order = 4, description = "Zone of the caller.")
@@ -64,11 +67,11 @@ final class TrafficExplain extends CallCommand {
             names = {"-f", "--file"},
             paramLabel = "FILE",
             order = 5,
-            description = "Judge by the policy in this file; - for standard input.")
+            description = "Evaluate the policy in this file; - for standard input.")
     @Nullable
     String file;
 
-    @Option(names = "--instance", paramLabel = "ID", order = 6, description = "Id of the caller, for a gray release.")
+    @Option(names = "--instance", paramLabel = "ID", order = 6, description = "Instance id of the caller, for canary releases.")
     String instance = "";
 
     @Option(
@@ -76,14 +79,14 @@ final class TrafficExplain extends CallCommand {
             parameterConsumer = NamedValues.class,
             paramLabel = "NAME=VALUE",
             order = 7,
-            description = "A label of the caller, for a gray release; may be repeated.")
+            description = "Label of the caller, for canary releases; may be repeated.")
     Map<String, String> labels = new LinkedHashMap<>();
 
     @Option(
             names = "--address",
             paramLabel = "IP",
             order = 8,
-            description = "Address of the caller, for a gray release.")
+            description = "IP address of the caller, for canary releases.")
     String address = "";
 
     TrafficExplain(Context context) {
@@ -93,7 +96,7 @@ final class TrafficExplain extends CallCommand {
     @Override
     protected int run(Calls calls) throws IOException {
         if (path.isEmpty()) {
-            throw new IllegalArgumentException("PATH: none (expected: one such as /pay)");
+            throw new IllegalArgumentException("PATH: missing (expected: a path such as /pay)");
         }
         TrafficExplainRequest.Builder request = TrafficExplainRequest.newBuilder()
                 .setNamespace(namespace())

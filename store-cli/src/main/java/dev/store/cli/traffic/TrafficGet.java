@@ -17,12 +17,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store traffic get} command: print the policy of a service, as it was written. */
 @Command(name = "get", header = "Print the policy of a service, as it was written.")
 final class TrafficGet extends CallCommand {
-    @Parameters(index = "0", paramLabel = "SERVICE", description = "The service.")
+    @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
     String service = "";
 
-    @Option(names = "--version", paramLabel = "N", order = 1, description = "This version. Default: the newest.")
+    @Option(names = "--version", paramLabel = "N", order = 1, description = "Version to print. Default: the newest.")
     long version;
 
     @Mixin

@@ -16,12 +16,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "history", header = "List the versions of a policy, the newest first.")
+/** The {@code store traffic history} command: list the versions of a policy, newest first. */
+@Command(name = "history", header = "List the versions of a policy, newest first.")
 final class TrafficHistory extends CallCommand {
-    @Parameters(index = "0", paramLabel = "SERVICE", description = "The service.")
+    @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
     String service = "";
 
-    @Option(names = "--limit", paramLabel = "N", order = 1, description = "Most versions, 1 to 1000. Default: 100.")
+    @Option(names = "--limit", paramLabel = "N", order = 1, description = "Maximum number of versions, 1 to 1000. Default: 100.")
     int limit;
 
     @Mixin

@@ -16,6 +16,7 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
+/** The {@code store traffic list} command: list the services that have a policy. */
 @Command(name = "list", header = "List the services that have a policy.")
 final class TrafficList extends CallCommand {
     private static final Columns<ConfigEntry> COLUMNS = new Columns<ConfigEntry>()

@@ -19,9 +19,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store traffic rollback} command: roll back a policy by publishing an old version again. */
 @Command(
         name = "rollback",
-        header = "Publish an old version of a policy again.",
+        header = "Roll back a policy by publishing an old version again.",
         footer = {
             "",
             "Examples:",
@@ -29,14 +30,14 @@ import picocli.CommandLine.Parameters;
             "  store traffic rollback payments 3"
         })
 final class TrafficRollback extends CallCommand {
-    @Parameters(index = "0", paramLabel = "SERVICE", description = "The service.")
+    @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
     String service = "";
 
     @Parameters(
             index = "1",
             arity = "0..1",
             paramLabel = "VERSION",
-            description = "The version. Default: the one before the newest.")
+            description = "The version to restore. Default: the one before the newest.")
     long version;
 
     @Mixin
@@ -63,7 +64,7 @@ final class TrafficRollback extends CallCommand {
                             .setNamespace(namespace())
                             .setKey(Policies.key(service))
                             .build());
-            // Somebody else's change in between must not be undone by whoever has not seen it.
+            // The expected version prevents the rollback from undoing a concurrent change that the user has not seen.
             request.setToVersion(before(history)).setExpectedVersion(history.getNewestVersion());
         }
         ConfigPublishResponse response = Policies.ask(calls, ConfigMethods.rollback(), request.build());
@@ -72,11 +73,11 @@ final class TrafficRollback extends CallCommand {
                 response.getHeader().getRevision(),
                 response.getOutcomesList(),
                 false,
-                Map.of(service, List.of("as version " + request.getToVersion() + " was")));
+                Map.of(service, List.of("same content as version " + request.getToVersion())));
         return ExitCode.OK;
     }
 
-    /** The last version before the newest that held for everybody. */
+    /** Returns the last version before the newest that is neither a canary version nor a deletion. */
     private long before(ConfigHistoryResponse history) {
         return history.getVersionsList().stream()
                 .filter(one -> !one.getDeleted() && !one.getGray())
@@ -84,6 +85,6 @@ final class TrafficRollback extends CallCommand {
                 .filter(one -> history.getNewestVersion() == 0 || one < history.getNewestVersion())
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "policy of " + service + ": has no version before the newest (expected: one to go back to)"));
+                        "policy of " + service + ": has no version before the newest (expected: a version to roll back to)"));
     }
 }

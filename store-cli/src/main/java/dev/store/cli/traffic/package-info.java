@@ -1,4 +1,4 @@
-/** {@code store traffic …}: where calls of services go. */
+/** The {@code store traffic} commands, which manage the routing policies of services. */
 @NullMarked
 package dev.store.cli.traffic;
 

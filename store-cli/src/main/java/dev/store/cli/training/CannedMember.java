@@ -35,7 +35,7 @@ import okio.ByteString;
 import okio.Okio;
 import org.jspecify.annotations.Nullable;
 
-/** Gives each call the same answer, whatever it asks: just enough of a member for {@link Training}. */
+/** A stub member for {@link Training}, which returns a fixed response for each method. */
 final class CannedMember implements Closeable {
     private final ServerSocket server;
 
@@ -47,7 +47,7 @@ final class CannedMember implements Closeable {
         return start(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
     }
 
-    /** One that speaks TLS. */
+    /** Starts a stub that uses TLS. */
     static CannedMember start(SSLContext context) throws IOException {
         SSLServerSocket server = (SSLServerSocket)
                 context.getServerSocketFactory().createServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -85,7 +85,7 @@ final class CannedMember implements Closeable {
                     conversation.answer();
                 }
             } catch (IOException e) {
-                // The command has gone; the next one comes.
+                // The command has disconnected. Accept the next one.
             }
         }
     }
@@ -132,7 +132,7 @@ final class CannedMember implements Closeable {
         };
     }
 
-    /** One connection. */
+    /** Handles the frames of one connection. */
     private static final class Conversation implements FrameReader.Handler {
         private final FrameWriter writer;
         private String path = "";
@@ -142,7 +142,7 @@ final class CannedMember implements Closeable {
             this.writer = writer;
         }
 
-        /** Answers the call whose last frame has come, if one has. */
+        /** Sends the response if a complete request has arrived. */
         void answer() throws IOException {
             MessageLite answer = answerTo(path);
             if (asked == 0 || answer == null) {

@@ -11,7 +11,9 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
-/** A key and its certificate for the host "localhost", made by the JDK's own tool for the time of the training. */
+/**
+ * A temporary key and self-signed certificate for "localhost", which the JDK's keytool generates for the training run.
+ */
 final class ThrowawayKey {
     private static final char[] PASSWORD = "training".toCharArray();
     private static final long PATIENCE_SECONDS = 30;
@@ -51,7 +53,7 @@ final class ThrowawayKey {
                 .start();
         if (!tool.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS) || tool.exitValue() != 0) {
             tool.destroyForcibly();
-            throw new IOException("keytool made no key");
+            throw new IOException("keytool failed to generate a key");
         }
         KeyStore store = KeyStore.getInstance("PKCS12");
         try (InputStream in = Files.newInputStream(keys)) {
@@ -64,7 +66,7 @@ final class ThrowawayKey {
         return new ThrowawayKey(store, certificate);
     }
 
-    /** File with the certificate, which is its own authority. */
+    /** Returns the file of the certificate, which also serves as its own CA. */
     Path certificate() {
         return certificate;
     }

@@ -16,8 +16,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Runs the commands used most against a member of its own, so that bin/store can have the JVM archive what they load.
- * Prints {@code trained}, and ends with 0, if all of them did what they should.
+ * The training run for class data sharing (AppCDS). It runs the most frequent commands against a stub member, so that
+ * bin/store can archive the classes that they load. If all commands behave as expected, it prints {@code trained} and
+ * exits with 0.
  */
 public final class Training {
     private static final String[][] COMMANDS = {
@@ -48,7 +49,7 @@ public final class Training {
         try {
             trainSecured(folder);
         } catch (IOException | GeneralSecurityException e) {
-            // A JDK without its tools: commands over TLS only start more slowly.
+            // The JDK has no keytool. The only consequence is that commands over TLS start more slowly.
             System.out.println("without TLS: " + e);
         } finally {
             try (Stream<Path> files = Files.list(folder)) {
@@ -61,7 +62,7 @@ public final class Training {
         System.out.println("trained");
     }
 
-    /** A cluster that a context knows, with TLS and a token. */
+    /** Runs commands through a context with TLS and a token. */
     private static void trainSecured(Path folder) throws IOException, GeneralSecurityException, InterruptedException {
         ThrowawayKey key = ThrowawayKey.make(folder);
         try (CannedMember member = CannedMember.start(key.context())) {
@@ -85,13 +86,13 @@ public final class Training {
         }
     }
 
-    /** Runs a command; the first word is the exit code that it must have. */
+    /** Runs a command. The first element is the expected exit code. */
     private static void run(Map<String, String> environment, String... each) {
         String[] line = Arrays.copyOfRange(each, 1, each.length);
         int code = Store.run(line, context(environment));
         if (code != Integer.parseInt(each[0])) {
             throw new IllegalStateException(
-                    "store " + String.join(" ", line) + " ended with " + code + " (expected: " + each[0] + ")");
+                    "store " + String.join(" ", line) + " exited with " + code + " (expected: " + each[0] + ")");
         }
     }
 

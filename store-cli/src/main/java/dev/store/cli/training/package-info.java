@@ -1,4 +1,4 @@
-/** Shows the JVM what a command loads, so that it can keep it ready in an archive. */
+/** The training run that creates the class data sharing (AppCDS) archive, which shortens the CLI's start-up. */
 @NullMarked
 package dev.store.cli.training;
 

@@ -5,7 +5,9 @@ import dev.store.api.v1.Compare;
 import dev.store.api.v1.KeySelector;
 import java.util.List;
 
-/** A compare: {@code mod("key") > 5}, {@code value("a/", prefix) = "x"}, {@code exists("key")}. */
+/**
+ * Parses one comparison, such as {@code mod("key") > 5}, {@code value("a/", prefix) = "x"} or {@code exists("key")}.
+ */
 final class CompareLine {
     private static final String FIELDS = "value, version, create, mod, lease, exists or missing";
 
@@ -34,10 +36,10 @@ final class CompareLine {
                     .build();
         }
         compare.setOperator(operator(word(words, at++, "an operator").string()));
-        target(compare, field, word(words, at++, "what to compare with"));
+        target(compare, field, word(words, at++, "a value to compare with"));
         if (at < words.size()) {
             throw new IllegalArgumentException(
-                    "\"" + words.get(at).string() + "\" after the compare (expected: nothing)");
+                    "\"" + words.get(at).string() + "\" after the comparison (expected: end of line)");
         }
         return compare.build();
     }
@@ -75,7 +77,7 @@ final class CompareLine {
 
     private static Words.Word word(List<Words.Word> words, int at, String expected) {
         if (at >= words.size()) {
-            throw new IllegalArgumentException("the line ends too early (expected: " + expected + ")");
+            throw new IllegalArgumentException("unexpected end of line (expected: " + expected + ")");
         }
         return words.get(at);
     }

@@ -11,14 +11,16 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The fields of a JSON object; each must be asked for, so that a misspelt one does not go unnoticed. */
+/** Reads the fields of a JSON object and tracks which ones were read, so that a misspelled field is reported. */
 final class Fields {
     private final String path;
     private final JsonObject object;
     private final Set<String> known = new HashSet<>();
 
     /**
-     * @param path where the object stands, for messages
+     * Wraps an object.
+     *
+     * @param path the object's location in the document, for error messages
      */
     Fields(String path, JsonElement element) {
         if (!element.isJsonObject()) {
@@ -59,7 +61,9 @@ final class Fields {
         return element.getAsString();
     }
 
-    /** A number; a string of digits will do, since ids may exceed what JSON's numbers hold everywhere. */
+    /**
+     * Reads a number. A string of digits is also accepted, because ids may exceed the portable range of JSON numbers.
+     */
     long number(String name) {
         String text = string(name, "0");
         try {
@@ -80,7 +84,9 @@ final class Fields {
         return element.getAsBoolean();
     }
 
-    /** A string, number or boolean as UTF-8, or what {@code name_base64} stands for; null if neither is there. */
+    /**
+     * Reads a string, number or boolean as UTF-8, or decodes {@code name_base64}. Returns null if neither is present.
+     */
     @Nullable
     ByteString bytes(String name) {
         JsonElement plain = element(name);

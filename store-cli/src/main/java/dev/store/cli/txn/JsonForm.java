@@ -15,16 +15,22 @@ import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
 
 /**
- * Reads a transaction from JSON:
- * {@code {"compare":[{"key":"a","field":"mod_revision","op":"=","value":5}],"then":[{"put":{"key":"a","value":"x"}}],
- * "else":[{"get":{"key":"a"}}]}}. Bytes that are no UTF-8 are given in base64, in a field with {@code _base64} after
- * its name; {@code "prefix"} or {@code "start"} and {@code "end"} stand in place of {@code "key"} for many keys; an
- * operation {@code {"txn":{…}}} nests.
+ * Parses the JSON form of a transaction. For example:
+ *
+ * <pre>{@code
+ * {"compare": [{"key": "a", "field": "mod_revision", "op": "=", "value": 5}],
+ *  "then": [{"put": {"key": "a", "value": "x"}}],
+ *  "else": [{"get": {"key": "a"}}]}
+ * }</pre>
+ *
+ * <p>Bytes that are not UTF-8 are given in base64, in a field with the suffix {@code _base64}. To select several keys,
+ * use {@code "prefix"}, or {@code "start"} and {@code "end"}, instead of {@code "key"}. The operation {@code "txn"}
+ * nests a transaction.
  */
 final class JsonForm {
     private JsonForm() {}
 
-    /** The transaction; an error names the field. */
+    /** Parses a transaction. An error names the invalid field. */
     static Txn parse(String text) {
         return txn(new Fields("transaction", JsonTree.parse(text)), 1);
     }
@@ -54,7 +60,7 @@ final class JsonForm {
         compare.setOperator(CompareLine.operator(fields.string("op", "=")));
         ByteString value = fields.bytes("value");
         if (value == null) {
-            throw new IllegalArgumentException(fields.path() + ".value: missing (expected: what to compare with)");
+            throw new IllegalArgumentException(fields.path() + ".value: missing (expected: a value to compare with)");
         }
         CompareLine.target(compare, field, new Words.Word(value, true));
         fields.requireAllKnown();
@@ -128,7 +134,7 @@ final class JsonForm {
                 .build();
     }
 
-    /** Only for {@link Fields}: the elements of an array. */
+    /** Returns the array field with this name, or an empty array. Used only by {@link Fields}. */
     static JsonArray array(JsonObject object, String name, String path) {
         JsonElement element = object.get(name);
         if (element == null) {

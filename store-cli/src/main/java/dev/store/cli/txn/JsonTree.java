@@ -12,15 +12,15 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.StringReader;
 
-/** Reads JSON in which each name stands once: of two values nobody knows which was meant. */
+/** Parses JSON and rejects duplicate keys, because it would be unclear which value applies. */
 final class JsonTree {
     private static final int MAX_DEPTH = 100;
 
     private JsonTree() {}
 
-    /** The tree; an error names the place. */
+    /** Parses a document. An error gives the location. */
     static JsonElement parse(String text) {
-        // Comments and the like were always taken.
+        // Lenient for compatibility: earlier versions accepted comments and similar extensions.
         JsonReader reader = new JsonReader(new StringReader(text));
         reader.setStrictness(com.google.gson.Strictness.LENIENT);
         try {
@@ -30,11 +30,11 @@ final class JsonTree {
             }
             return tree;
         } catch (MalformedJsonException | JsonParseException e) {
-            throw new IllegalArgumentException("transaction: no JSON: " + e.getMessage(), e);
+            throw new IllegalArgumentException("transaction: invalid JSON: " + e.getMessage(), e);
         } catch (EOFException e) {
-            throw new IllegalArgumentException("transaction: no JSON: it ends too early", e);
+            throw new IllegalArgumentException("transaction: invalid JSON: unexpected end of input", e);
         } catch (IOException e) {
-            throw new IllegalStateException("a string cannot be read", e);
+            throw new IllegalStateException("unexpected I/O error while reading a string", e);
         }
     }
 
@@ -49,7 +49,7 @@ final class JsonTree {
                 while (reader.hasNext()) {
                     String name = reader.nextName();
                     if (object.has(name)) {
-                        throw new MalformedJsonException("\"" + name + "\" stands twice" + place(reader));
+                        throw new MalformedJsonException("\"" + name + "\" appears twice" + place(reader));
                     }
                     object.add(name, value(reader, depth + 1));
                 }

@@ -9,7 +9,7 @@ import dev.store.api.v1.TxnOp;
 import dev.store.cli.keys.KeyArguments;
 import java.util.List;
 
-/** The operations {@code put}, {@code get} and {@code del} of the text form. */
+/** Builds the operations {@code put}, {@code get} and {@code del} of a transaction's text form. */
 final class Operations {
     private Operations() {}
 
@@ -30,7 +30,7 @@ final class Operations {
         int wanted = keepValue ? 1 : 2;
         if (parameters.size() != wanted) {
             throw new IllegalArgumentException("put: " + parameters.size() + " parameters (expected: "
-                    + (keepValue ? "KEY --keep-value" : "KEY VALUE") + "; quote what contains blanks)");
+                    + (keepValue ? "KEY --keep-value" : "KEY VALUE") + "; quote arguments that contain spaces)");
         }
         return TxnOp.newBuilder()
                 .setPut(Put.newBuilder()
@@ -64,7 +64,8 @@ final class Operations {
     private static KeySelector selector(String name, List<ByteString> parameters, Options options) {
         if (parameters.isEmpty() || parameters.size() > 2) {
             throw new IllegalArgumentException(
-                    name + ": expected KEY, KEY END, KEY --prefix or KEY --from-key; quote what contains blanks");
+                    name + ": expected KEY, KEY END, KEY --prefix or KEY --from-key; quote arguments that"
+                            + " contain spaces");
         }
         return KeyArguments.selector(
                 parameters.get(0),

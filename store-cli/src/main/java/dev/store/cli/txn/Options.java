@@ -3,7 +3,7 @@ package dev.store.cli.txn;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The options of one operation; each must be asked for, so that none goes unnoticed. */
+/** The options of one transaction operation. It tracks which ones were read, so that an unknown option is reported. */
 final class Options {
     private final Map<String, String> given = new LinkedHashMap<>();
 

@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Reads a transaction from lines: compares, a blank line, what to do if all of them hold, a blank line, what to do
- * otherwise. Instead of blank lines, {@code if}, {@code then} and {@code else} may head the parts. Lines that start
- * with {@code #} are comments.
+ * Parses the text form of a transaction. It has three parts, separated by blank lines: the comparisons, the operations
+ * to run if all comparisons are true, and the operations to run otherwise. The headings {@code if}, {@code then} and
+ * {@code else} may replace the blank lines. Lines that start with {@code #} are comments.
  */
 final class TextForm {
     private static final Set<String> OPERATIONS = Set.of("put", "get", "del");
 
     private TextForm() {}
 
-    /** The transaction; an error names the line. */
+    /** Parses a transaction. An error names the invalid line. */
     static Txn parse(String text) {
         Txn.Builder txn = Txn.newBuilder();
         List<String> lines = text.lines().toList();
@@ -39,7 +39,7 @@ final class TextForm {
                     continue;
                 }
             } else if (line.isEmpty()) {
-                // As in etcdctl's form, a blank first line means: no compares.
+                // As in etcdctl, a blank first line means that there are no comparisons.
                 if (partHasLines || part == 0) {
                     part++;
                     partHasLines = false;
@@ -69,7 +69,8 @@ final class TextForm {
                 case 2 -> txn.addOtherwise(operation(line));
                 default ->
                     throw new IllegalArgumentException(
-                            "a fourth part (expected: at most compares, then and else, with one blank line between)");
+                            "a fourth part (expected: at most comparisons, then and else, separated by"
+                                    + " single blank lines)");
             }
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("line " + number + ": " + e.getMessage() + "\n  " + line);
@@ -80,8 +81,8 @@ final class TextForm {
         List<Words.Word> words = Words.of(line, true);
         if (!words.isEmpty() && OPERATIONS.contains(words.get(0).string())) {
             throw new IllegalArgumentException(
-                    "no compare, as mod(\"KEY\") = 17 is one (expected: compares, then a blank"
-                            + " line, then operations; only the blank line if there are no compares)");
+                    "not a comparison such as mod(\"KEY\") = 17 (expected: comparisons, a blank line,"
+                            + " then operations; start with the blank line if there are no comparisons)");
         }
         return CompareLine.parse(words);
     }
@@ -97,7 +98,7 @@ final class TextForm {
                 parameters.add(word.text());
             } else if (options.takesValue(word.string()) && word.string().indexOf('=') < 0) {
                 if (i + 1 == words.size()) {
-                    throw new IllegalArgumentException(word.string() + ": no value (expected: one)");
+                    throw new IllegalArgumentException(word.string() + ": missing value (expected: a number)");
                 }
                 options.add(word.string(), words.get(++i).string());
             } else {

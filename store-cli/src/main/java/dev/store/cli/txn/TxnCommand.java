@@ -22,19 +22,22 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store txn} command: run an atomic if/then/else transaction. */
 @Command(
         name = "txn",
-        header = "Change several keys at once, if conditions hold.",
+        header = "Run an atomic if/then/else transaction.",
         description = {
-            "Reads compares, a blank line, operations for when all compares hold, a blank line, and operations for",
-            "when not; or JSON, if the first character is {. Exit code 1 if the compares did not hold.",
+            "The input has three parts, separated by blank lines: comparisons, the operations to run if"
+                    + " all comparisons are true, and the operations to run otherwise.",
+            "Input that starts with { is parsed as JSON. The exit code is 1 if a comparison is false.",
             "",
-            "Compares:    value(\"k\") = \"v\"    version, create, mod, lease likewise; operators = != < <= > >=",
+            "Comparisons: value(\"k\") = \"v\"    also version, create, mod, lease; operators = != < <= > >=",
             "             exists(\"k\")    missing(\"k\")    mod(\"a/\", prefix) < 100    for all keys with a prefix",
             "Operations:  put KEY VALUE [--lease ID] [--prev] [--keep-lease]    put KEY --keep-value",
             "             get KEY [END] [--prefix] [--limit N] [--keys-only] [--count-only]",
             "             del KEY [END] [--prefix] [--prev]",
-            "Quote what contains blanks; \"…\" knows \\n \\t \\\" \\\\ \\xNN, '…' nothing. # starts a comment line."
+            "Quote arguments that contain spaces. \"…\" supports the escapes \\n \\t \\\" \\\\ \\xNN,"
+                    + " and '…' supports none. # starts a comment line."
         },
         footer = {
             "",
@@ -49,14 +52,14 @@ import picocli.CommandLine.Parameters;
             "  store txn --file change.txt -o json"
         })
 public final class TxnCommand extends CallCommand {
-    /** A request in base64 and with escapes is larger than the request itself. */
+    /** Base64 and escapes make the input larger than the request that it describes. */
     private static final int INPUT_BYTES_MAX = 4 * Limits.REQUEST_BYTES;
 
     @Parameters(
             index = "0",
             arity = "0..1",
             paramLabel = "INPUT",
-            description = "Only - for standard input, the default.")
+            description = "Only - is accepted, for standard input (the default).")
     @Nullable
     String source;
 
@@ -64,7 +67,7 @@ public final class TxnCommand extends CallCommand {
             names = {"-f", "--file"},
             paramLabel = "FILE",
             order = 1,
-            description = "Read the transaction from a file; - is standard input, the default.")
+            description = "Read the transaction from a file. Default: standard input (-).")
     @Nullable
     String file;
 
@@ -72,7 +75,7 @@ public final class TxnCommand extends CallCommand {
             names = "--require-lock",
             paramLabel = "NAME:TOKEN",
             order = 2,
-            description = "Only while this lock is held under this token (exit code 5 if not).")
+            description = "Fail with exit code 5 unless this lock is held with this fencing token.")
     List<String> requiredLocks = new ArrayList<>();
 
     @Mixin

@@ -15,7 +15,7 @@ import dev.store.cli.print.Text;
 import java.io.IOException;
 import java.util.List;
 
-/** Prints what a transaction did. */
+/** Prints the result of a transaction as text or as JSON. */
 final class TxnPrinter {
     private final Context context;
 

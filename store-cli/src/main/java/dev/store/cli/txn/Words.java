@@ -5,17 +5,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Splits a line of a transaction into words, quoted strings and marks. */
+/** Splits a line of a transaction into tokens: words, quoted strings and punctuation. */
 final class Words {
     private static final String MARKS = "()=!<>,";
 
     private Words() {}
 
     /**
-     * A piece of a line.
+     * One token.
      *
-     * @param text what it says, escapes undone
-     * @param quoted whether it stood in quotes, and so is surely no mark, keyword or option
+     * @param text the token's content, with escapes decoded
+     * @param quoted whether the token was quoted, in which case it is never punctuation, a keyword or an option
      */
     record Word(ByteString text, boolean quoted) {
         boolean is(String plain) {
@@ -28,7 +28,9 @@ final class Words {
     }
 
     /**
-     * @param marks whether the characters {@code ()=!<>,} are words by themselves, as in a compare
+     * Splits a line.
+     *
+     * @param marks whether the characters {@code ()=!<>,} are separate tokens, as in a comparison
      */
     static List<Word> of(String line, boolean marks) {
         List<Word> words = new ArrayList<>();
@@ -78,7 +80,7 @@ final class Words {
             }
         }
         if (at >= line.length()) {
-            throw new IllegalArgumentException("the quote at column " + (start + 1) + " has no end");
+            throw new IllegalArgumentException("the quote at column " + (start + 1) + " is not closed");
         }
         words.add(new Word(bytes.toByteString(), true));
         return at + 1;

@@ -1,4 +1,4 @@
-/** Transactions as users write them: a short text form, and JSON. */
+/** The {@code store txn} command and its parsers for the text and JSON forms of a transaction. */
 @NullMarked
 package dev.store.cli.txn;
 

@@ -17,17 +17,18 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+/** The {@code store xds bootstrap} command: print the xDS bootstrap file for a gRPC application or for Envoy. */
 @Command(
         name = "bootstrap",
-        header = "Print the file that an application or a proxy begins with.",
+        header = "Print the xDS bootstrap file for a gRPC application or for Envoy.",
         description = {
-            "GRPC_XDS_BOOTSTRAP names the file for gRPC; Envoy takes it with -c.",
-            "Connections are as secure as those of this command: --ca, --cert and --key, or those of the context."
+            "For gRPC, set GRPC_XDS_BOOTSTRAP to the file's path. For Envoy, pass the file with -c.",
+            "The file uses the TLS settings of this command: --ca, --cert and --key, or those of the context."
         })
 final class XdsBootstrap extends CallCommand {
     private static final String SERVER = "\"server_uri\"";
 
-    /** Programs that can be steered. */
+    /** The supported xDS client types. The constant names are the command-line values. */
     enum Client {
         grpc(XdsClientType.XDS_CLIENT_TYPE_GRPC),
         envoy(XdsClientType.XDS_CLIENT_TYPE_ENVOY);
@@ -44,80 +45,82 @@ final class XdsBootstrap extends CallCommand {
             required = true,
             paramLabel = "CLIENT",
             order = 1,
-            description = "One of ${COMPLETION-CANDIDATES}.")
+            description = "Client type: ${COMPLETION-CANDIDATES}.")
     Client client = Client.grpc;
 
     @Option(
             names = "--node",
             paramLabel = "ID",
             order = 2,
-            description = "What it calls itself, in `store xds clients` too. Default: $HOSTNAME, else app.")
+            description = "The client's xDS node id, which `store xds clients` shows. Default: $HOSTNAME, else app.")
     String node = "";
 
     @Option(
             names = "--zone",
             paramLabel = "ZONE",
             order = 3,
-            description = "Where it runs: instances there come first.")
+            description = "Zone of the client. Instances in this zone are preferred.")
     String zone = "";
 
-    @Option(names = "--region", paramLabel = "REGION", order = 4, description = "The region of its zone.")
+    @Option(names = "--region", paramLabel = "REGION", order = 4, description = "Region of the client.")
     String region = "";
 
     @Option(
             names = "--member",
             paramLabel = "HOST:PORT",
             order = 5,
-            description = "A member as the client reaches it; may be repeated. Default: all, as they know themselves.")
+            description = "Address at which the client reaches a member; may be repeated. Default: the advertised"
+                    + " addresses of all members.")
     List<String> members = List.of();
 
     @Option(
             names = "--listen",
             paramLabel = "HOST:PORT",
             order = 6,
-            description = "For Envoy: where applications reach it. Default: 127.0.0.1:15001.")
+            description = "For Envoy: the address on which it listens for applications. Default: 127.0.0.1:15001.")
     String listen = "";
 
     @Option(
             names = "--service",
             paramLabel = "NAME",
             order = 7,
-            description = "For Envoy: a service that it leads to; may be repeated. Default: all of the namespace.")
+            description = "For Envoy: a service to route to; may be repeated. Default: all services of the namespace.")
     List<String> services = List.of();
 
     @Option(
             names = "--app-cert",
             paramLabel = "FILE",
             order = 8,
-            description = "For gRPC: the certificate that it shows to other applications.")
+            description = "For gRPC: the certificate that the application presents to other applications.")
     String certificate = "";
 
     @Option(
             names = "--app-key",
             paramLabel = "FILE",
             order = 9,
-            description = "Its key. Default: the file of the certificate.")
+            description = "Private key of --app-cert. Default: the certificate file.")
     String key = "";
 
     @Option(
             names = "--app-ca",
             paramLabel = "FILE",
             order = 10,
-            description = "The authorities that vouch for other applications.")
+            description = "The CAs that sign the certificates of other applications.")
     String authorities = "";
 
     @Option(
             names = "--app-refresh",
             paramLabel = "TIME",
             order = 11,
-            description = "How often it looks whether these files have changed, 1s to 1h. Default: 1m.")
+            description = "How often the application checks these files for changes, 1s to 1h. Default: 1m.")
     String refresh = "1m";
 
     @Option(
             names = "--serves",
             paramLabel = "SERVICE",
             order = 12,
-            description = "For gRPC: its server demands certificates as the traffic policy of this service says.")
+            description = "For gRPC: the application's server requires client certificates as this service's traffic"
+                    + " policy specifies.")
     String serves = "";
 
     @Option(
@@ -125,7 +128,7 @@ final class XdsBootstrap extends CallCommand {
             parameterConsumer = NamedValues.class,
             paramLabel = "NAME=VALUE",
             order = 13,
-            description = "What gray releases of policies may choose it by; may be repeated.")
+            description = "Label that canary releases of policies can select; may be repeated.")
     Map<String, String> labels = new LinkedHashMap<>();
 
     @Option(
@@ -175,8 +178,8 @@ final class XdsBootstrap extends CallCommand {
         if (request.getCertFile().isEmpty()
                 && !security.getOrDefault("STORE_TOKEN", "").isEmpty()) {
             context.err()
-                    .println("note: the file holds no token, so its client is anonymous. Make it a certificate with"
-                            + " `store cert client USER`, and name that by --cert and --key.");
+                    .println("note: the file holds no token, so its client is anonymous. Issue a certificate with"
+                            + " `store cert client USER`, and pass it with --cert and --key.");
         }
         return ExitCode.OK;
     }

@@ -16,10 +16,12 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+/** The {@code store xds clients} command: list the xDS clients that are connected to any member. */
 @Command(
         name = "clients",
-        header = "List applications and proxies that are connected, of all members.",
-        description = "STATE says whether each has taken over what it was sent last, or else why not.")
+        header = "List the xDS clients that are connected to any member.",
+        description = "STATE is `in step` if the client has acknowledged (ACK) the last update, and `sent` while the"
+                + " ACK is pending. If the client rejected the update (NACK), STATE shows the reason.")
 final class XdsClients extends CallCommand {
     private static final Columns<XdsClient> COLUMNS = new Columns<XdsClient>()
             .text("NODE", "node", XdsClient::getNode)
@@ -41,7 +43,7 @@ final class XdsClients extends CallCommand {
             .flexible()
             .field(XdsClients::kinds);
 
-    @Option(names = "--refused", order = 1, description = "Only those that refused what they were sent last.")
+    @Option(names = "--refused", order = 1, description = "List only clients that rejected (NACK) their last update.")
     boolean refused;
 
     XdsClients(Context context) {
@@ -56,12 +58,12 @@ final class XdsClients extends CallCommand {
         Listing<XdsClient> clients = listing("clients", COLUMNS);
         clients.add(response.getClientsList());
         response.getSilentMembersList().forEach(member -> context.err()
-                .println("store: " + member + " does not answer; its clients are missing"));
+                .println("store: " + member + " is not responding; its clients are not listed"));
         if (response.getMore()) {
             context.err().println("store: there are more clients than are shown");
         }
         return clients.print(
-                refused ? "no client has refused anything" : "no clients",
+                refused ? "no client has rejected an update" : "no clients",
                 json -> json.field("more", response.getMore()));
     }
 

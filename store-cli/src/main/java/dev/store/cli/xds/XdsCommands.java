@@ -5,10 +5,10 @@ import dev.store.cli.command.GroupCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code store xds …}: gRPC applications and proxies that the cluster steers. */
+/** The {@code store xds} command group: configure and inspect xDS clients: gRPC applications and proxies. */
 @Command(
         name = "xds",
-        header = "Connect gRPC applications and proxies, and see what they were sent.",
+        header = "Configure and inspect xDS clients: gRPC applications and proxies.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
@@ -22,7 +22,7 @@ public final class XdsCommands extends GroupCommand {
         super(context);
     }
 
-    /** All of {@code store xds}. */
+    /** Builds {@code store xds} with its subcommands. */
     public static CommandLine tree(Context context) {
         return new CommandLine(new XdsCommands(context))
                 .addSubcommand(new XdsBootstrap(context))

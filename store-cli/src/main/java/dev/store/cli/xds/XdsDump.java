@@ -13,19 +13,21 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The {@code store xds dump} command: show the xDS resources that were sent to a client. */
 @Command(
         name = "dump",
-        header = "Show what a client was sent.",
-        description = "A line for each resource, in the names of Envoy's API. Exit code 1 if it has nothing.")
+        header = "Show the xDS resources that were sent to a client.",
+        description = "Prints one line of JSON per resource, with the field names of Envoy's API. The exit code is 1"
+                + " if there are none.")
 final class XdsDump extends CallCommand {
-    @Parameters(paramLabel = "NODE", description = "What the client calls itself, as `store xds clients` shows it.")
+    @Parameters(paramLabel = "NODE", description = "The client's node id, as shown by `store xds clients`.")
     String node = "";
 
     @Option(
             names = "--kind",
             paramLabel = "KIND",
             order = 1,
-            description = "Only secrets, clusters, endpoints, listeners, filters or routes.")
+            description = "Show only one resource type: secrets, clusters, endpoints, listeners, filters or routes.")
     String kind = "";
 
     XdsDump(Context context) {
@@ -41,7 +43,7 @@ final class XdsDump extends CallCommand {
             XdsDumpResponse page = calls.unary(XdsMethods.dump(), request);
             for (XdsResource resource : page.getResourcesList()) {
                 any = true;
-                // It is JSON already.
+                // The server has already encoded the resource as JSON.
                 context.println(resource.getJson());
             }
             if (!page.getMore()) {
@@ -53,7 +55,7 @@ final class XdsDump extends CallCommand {
                     .build();
         }
         if (!any) {
-            context.err().println("store: " + node + " has been sent nothing (see `store xds clients`)");
+            context.err().println("store: " + node + " has received no resources (see `store xds clients`)");
         }
         return any ? ExitCode.OK : ExitCode.NO;
     }

@@ -1,4 +1,4 @@
-/** Clients of the control plane: {@code store xds}. */
+/** The {@code store xds} commands, which configure and inspect the clients of the xDS control plane. */
 @NullMarked
 package dev.store.cli.xds;
 
