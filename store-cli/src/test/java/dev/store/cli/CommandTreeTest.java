@@ -135,7 +135,7 @@ class CommandTreeTest {
             delimiter = '|',
             value = {
                 "cluster strat | Unknown command: 'strat'",
-                "get a b c | \"c\": one argument too many",
+                "get a b c | \"c\": too many arguments",
                 "get a -o yaml | --output: \"yaml\" (expected: text or json)",
                 "range --sort-by foo | --sort-by: \"foo\" (expected: key, version, create, mod or value)",
                 "semaphore x --permits 99999999999 | --permits: \"99999999999\" (expected: a whole number of at most 2147483647)",
@@ -161,7 +161,7 @@ class CommandTreeTest {
     void aForgottenQuoteIsNamedAsSuch() {
         assertThat(new CommandRun().run("range", "my", "key").err())
                 .contains("END: \"key\"")
-                .contains("stands in quotes");
+                .contains("quote a key that contains spaces");
     }
 
     @Test
@@ -229,6 +229,6 @@ class CommandTreeTest {
 
     @Test
     void aSentenceOfTheHelpIsBrokenOnlyWhereTheTerminalEnds() {
-        assertThat(new CommandRun().run("service", "register", "--help").out()).contains("kept alive until ^C");
+        assertThat(new CommandRun().run("service", "register", "--help").out()).contains("kept alive until Ctrl-C");
     }
 }

@@ -353,12 +353,12 @@ class CommandsTest {
             assertThat(text.out()).isEmpty();
             assertThat(text.err()).isEqualTo("""
                             store: revision: 5 (expected: > 17)
-                              Revisions below 17 are forgotten; use 17 or a later one.
+                              Revisions below 17 have been compacted; use 17 or a later one.
                             """);
             assertThat(json.err())
                     .isEqualTo(
                             "{\"error\":{\"code\":\"COMPACTED\",\"message\":\"revision: 5 (expected: > 17)\","
-                                    + "\"hint\":\"Revisions below 17 are forgotten; use 17 or a later one.\",\"exit_code\":5}}\n");
+                                    + "\"hint\":\"Revisions below 17 have been compacted; use 17 or a later one.\",\"exit_code\":5}}\n");
         }
     }
 

@@ -98,8 +98,8 @@ class SecuredClusterTest {
             CommandRun nobody =
                     run(member).run("get", "k", "--ca", ca, "--server-name", "n1.member.store", "--timeout", "2s");
 
-            assertThat(plain.err()).contains("Does it want TLS?");
-            assertThat(stranger.err()).contains("signed by nobody who is trusted", "--ca names");
+            assertThat(plain.err()).contains("Does it require TLS?");
+            assertThat(stranger.err()).contains("signed by nobody who is trusted", "Check --ca");
             assertThat(misnamed.err()).contains("for other names", "--server-name");
             assertThat(nobody.err()).contains("wants a certificate of the client", "--cert");
             assertThat(nobody.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);

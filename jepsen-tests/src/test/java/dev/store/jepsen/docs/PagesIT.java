@@ -101,10 +101,10 @@ class PagesIT {
             assertThat(tour.exitCode()).as(tour.output()).isZero();
             assertThat(tour.output())
                     .contains("3 x payments-1 charged a fee of 2.9 %")
-                    .contains("its heartbeats missed for 3 s: CRITICAL")
+                    .contains("no heartbeat for 3 s: CRITICAL")
                     .contains("gray:     payments-1 2.4 %, payments-3 1.9 %")
                     .contains("promoted: payments-1 1.9 %, payments-3 1.9 %")
-                    .contains("refused (LOCK_NOT_HELD)");
+                    .contains("rejected (LOCK_NOT_HELD)");
         }
     }
 }

@@ -16,7 +16,7 @@ class WatchOutputTest {
     void onlyPutsThatAreCompleteCount() {
         assertThat(WatchOutput.revisions(List.of(
                         "{\"type\":\"created\",\"start_revision\":3}",
-                        "store: this watch is slow",
+                        "store: this watch is lagging",
                         put(4),
                         "{\"type\":\"delete\",\"revision\":5}",
                         "{\"type\":\"put\",\"revi")))

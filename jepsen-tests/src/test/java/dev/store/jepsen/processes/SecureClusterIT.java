@@ -66,7 +66,7 @@ class SecureClusterIT {
 
         for (String plain : new String[] {"get greeting", "watch greeting"}) {
             assertThat(ends(7, "bin/store " + plain + " --context '' --endpoints 127.0.0.1:" + port))
-                    .contains("takes only connections with TLS", "--ca names the file");
+                    .contains("takes only connections with TLS", "Check --ca");
         }
         assertThat(ends(0, "STORE_CONFIG=$PWD/bob.yaml bin/store get greeting")).isEqualTo("hello\n");
         assertThat(ends(7, "STORE_CONFIG=$PWD/bob.yaml bin/store put greeting hi"))

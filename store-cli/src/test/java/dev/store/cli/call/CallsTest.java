@@ -285,7 +285,7 @@ class CallsTest {
 
             assertThatThrownBy(() -> calls.unary(Methods.get(), GET))
                     .isInstanceOf(StoreException.class)
-                    .hasMessageContaining("is it the port for clients?");
+                    .hasMessageContaining("is this the client port?");
             http.close();
             server.join();
         }
@@ -299,7 +299,7 @@ class CallsTest {
             assertThatThrownBy(() -> calls.unary(Methods.get(), GET))
                     .isInstanceOfSatisfying(
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNIMPLEMENTED))
-                    .hasMessageContaining("is it the port for clients?");
+                    .hasMessageContaining("is this the client port?");
         }
     }
 

@@ -99,7 +99,7 @@ class CertCommandsTest {
     void aServiceIsNoMember() {
         make();
 
-        assertThat(run("cert", "service", "n1.member.store").err()).contains("would make the service a member");
+        assertThat(run("cert", "service", "n1.member.store").err()).contains("this suffix identifies cluster members");
     }
 
     @Test
@@ -159,7 +159,7 @@ class CertCommandsTest {
 
     @Test
     void withoutAnAuthorityItSaysHowToMakeOne() {
-        assertThat(run("cert", "client", "alice").err()).contains("there is no authority in", "store cert ca");
+        assertThat(run("cert", "client", "alice").err()).contains("there is no CA in", "store cert ca");
         assertThat(run("cert", "client", "a/b").exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(run("cert", "node", "n1", "--address", "host:7400").err()).contains("without a port");
         assertThat(folder).isEmptyDirectory();

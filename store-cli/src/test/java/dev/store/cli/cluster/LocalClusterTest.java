@@ -220,7 +220,7 @@ class LocalClusterTest {
                 Integer.toString(freePorts()));
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.FAILED);
-        assertThat(run.err()).contains("node1 ended while it started").contains("    the disk is on fire");
+        assertThat(run.err()).contains("node1 exited during startup").contains("    the disk is on fire");
     }
 
     @Test

@@ -318,7 +318,7 @@ class ConfigCommandsTest {
                     CommandRun.against(member.endpoint()).run("config", "gray", "promote", "g/a", "--wait", "1s");
 
             assertThat(run.out()).contains("g/a promoted, version 3");
-            assertThat(run.err()).contains("it was promoted; behind: [i-2]");
+            assertThat(run.err()).contains("the version was promoted; behind: [i-2]");
             assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
         }
     }
@@ -346,7 +346,7 @@ class ConfigCommandsTest {
             CommandRun run = CommandRun.against(member.endpoint()).run("config", "receipts", "g/a");
 
             assertThat(run.out()).contains("i-1", "cannot");
-            assertThat(run.err()).contains("no answer from n3");
+            assertThat(run.err()).contains("no response from n3");
             assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
             CommandRun promote =
                     CommandRun.against(member.endpoint()).run("config", "gray", "promote", "g/a", "--wait", "1ms");

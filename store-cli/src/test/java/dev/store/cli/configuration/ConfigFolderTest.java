@@ -127,7 +127,7 @@ class ConfigFolderTest {
         Files.writeString(
                 folder.resolve("ex/manifest.json"), "{\"entries\":[{\"group\":\"g\",\"file\":\"../other\"}]}");
 
-        assertThat(export("ex", "", entry("g/a", "1")).err()).contains("leads out of the folder");
+        assertThat(export("ex", "", entry("g/a", "1")).err()).contains("is outside the directory");
         assertThat(other).exists();
     }
 
@@ -161,7 +161,7 @@ class ConfigFolderTest {
                     .run("config", "import", folder.resolve("in").toString());
 
             assertThat(run.out().lines()).hasSize(64);
-            assertThat(run.err()).contains("1 of 3 releases were published", "gray release", "Import again");
+            assertThat(run.err()).contains("1 of 3 releases were published", "gray release", "Run the import again");
             assertThat(run.exitCode()).isEqualTo(ExitCode.UNKNOWN);
         }
     }
@@ -263,7 +263,7 @@ class ConfigFolderTest {
         Files.writeString(folder.resolve("full/manifest.json"), "{\"entries\":[{\"group\":\"g\"}]}");
         CommandRun broken =
                 new CommandRun().run("config", "import", folder.resolve("full").toString());
-        assertThat(broken.err()).contains("manifest.json").contains("expected: what export writes");
+        assertThat(broken.err()).contains("manifest.json").contains("expected: a manifest written by");
     }
 
     @Test

@@ -188,7 +188,7 @@ class LockCommandsTest {
                 .run(List.of("sh", "-c", "touch " + started + "; sleep 300"));
 
         assertThat(exitCode).isEqualTo(ExitCode.CONFLICT);
-        assertThat(run.err()).contains("the command was ended: gone");
+        assertThat(run.err()).contains("the command was terminated: gone");
         assertThat(lock.unlocked).isNotDone();
     }
 

@@ -371,7 +371,7 @@ class ServiceCommandsTest {
             assertThat(CommandRun.against(member.endpoint())
                             .run("service", "register", "pay", "10.0.0.2:80")
                             .err())
-                    .contains("place of the instance at 10.0.0.1", "--node");
+                    .contains("replaces the instance at 10.0.0.1", "--node");
             assertThat(CommandRun.against(member.endpoint())
                             .run("service", "register", "pay", "10.0.0.2:80", "-o", "json")
                             .out())
@@ -407,7 +407,7 @@ class ServiceCommandsTest {
             CommandRun run = CommandRun.against(member.endpoint()).run("service", "watch", "bad name");
 
             assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
-            assertThat(run.err()).contains("service: \"bad name\"").doesNotContain("goes on by itself");
+            assertThat(run.err()).contains("service: \"bad name\"").doesNotContain("interrupted, reconnecting");
         }
     }
 

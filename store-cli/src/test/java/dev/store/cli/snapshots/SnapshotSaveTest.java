@@ -68,7 +68,7 @@ class SnapshotSaveTest {
 
     @Test
     void aDamagedOrUnfinishedSnapshotLeavesNothing() throws Exception {
-        assertThat(save(chunks(new byte[32])).err()).contains("damaged or cut off");
+        assertThat(save(chunks(new byte[32])).err()).contains("corrupt or truncated");
         assertThat(save(chunks(right()).subList(0, 1)).exitCode()).isEqualTo(ExitCode.FAILED);
         assertThat(folder).isEmptyDirectory();
     }

@@ -95,7 +95,7 @@ class TrafficCommandsTest {
                 "timeout: 2s | line 1: the policy names no service (expected: a line such as service: payments)",
                 "service: a\\n---\\nservice: a | line 3: service a stands twice (expected: once)",
                 "service: a\\n---\\nservice: b\\nroutes: [{ | line 4, column",
-                "# nothing | holds no policy (expected: fields such as service, routes)"
+                "# nothing | contains no policy (expected: fields such as service, routes)"
             })
     void aFileThatHoldsNoPoliciesIsRefusedWithTheLine(String text, String message) throws IOException {
         Path file = Files.writeString(folder.resolve("bad.yaml"), text.replace("\\n", "\n"));
@@ -127,7 +127,7 @@ class TrafficCommandsTest {
 
             assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
             assertThat(run.err())
-                    .contains("\"shpo\" has no traffic policy (expected: one that store traffic list shows)");
+                    .contains("\"shpo\" has no traffic policy (expected: a service that `store traffic list` shows)");
         }
     }
 

@@ -130,9 +130,9 @@ class TransactionFormsTest {
                 "mod(a) ~ 5          | operator: \"~\"",
                 "size(a) = 5         | \"size\" (expected: value, version",
                 "mod a = 5           | (expected: ()",
-                "value(a) = \"b      | has no end",
+                "value(a) = \"b      | is not closed",
                 "value(a) = \"\\q\"  | escape at column",
-                "value(a) = b c      | after the compare",
+                "value(a) = b c      | after the comparison",
             })
     void aWrongCompareIsNamedWithItsLine(String line, String message) {
         assertThatThrownBy(() -> TextForm.parse("# comment\n" + line + "\n"))
@@ -146,7 +146,7 @@ class TransactionFormsTest {
             delimiter = '|',
             value = {
                 "put a          | KEY VALUE",
-                "put a b c      | quote what contains blanks",
+                "put a b c      | quote arguments that contain spaces",
                 "put a b --ttl  | unknown option --ttl",
                 "get            | expected KEY",
                 "get a b --prefix | more than one of",
@@ -192,7 +192,7 @@ class TransactionFormsTest {
     void aMissingBlankLineBeforeTheOperationsIsNamed() {
         assertThatThrownBy(() -> TextForm.parse("put greeting hello\n"))
                 .hasMessageContaining("line 1: no compare")
-                .hasMessageContaining("only the blank line if there are no compares");
+                .hasMessageContaining("start with the blank line if there are no comparisons");
     }
 
     @Test
