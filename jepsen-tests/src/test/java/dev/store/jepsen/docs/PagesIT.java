@@ -102,7 +102,7 @@ class PagesIT {
             assertThat(tour.output())
                     .contains("3 x payments-1 charged a fee of 2.9 %")
                     .contains("no heartbeat for 3 s: CRITICAL")
-                    .contains("gray:     payments-1 2.4 %, payments-3 1.9 %")
+                    .contains("canary:   payments-1 2.4 %, payments-3 1.9 %")
                     .contains("promoted: payments-1 1.9 %, payments-3 1.9 %")
                     .contains("rejected (LOCK_NOT_HELD)");
         }

@@ -51,7 +51,7 @@ class StartUpErrorsIT {
 
         assertFails(machine.attempt(second + SERVER), 4, "the port is in use", "set client.listen");
         assertFails(machine.attempt(second + SERVER + otherPorts), 5, "in use by another process", "another node.data");
-        assertFails(machine.attempt(second + "store cluster start"), 5, "runs already", "--dir");
+        assertFails(machine.attempt(second + "store cluster start"), 5, "is already running", "--dir");
     }
 
     private static void aClusterOfAnotherUserIsNotTakenForMissingOrStopped(Machine machine) throws Exception {

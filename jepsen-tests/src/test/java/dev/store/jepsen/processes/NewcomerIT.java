@@ -41,7 +41,7 @@ class NewcomerIT {
 
             StoreCommand.Result twice = cluster(store, "start");
             assertThat(twice.exitCode()).as(twice.output()).isNotZero();
-            assertThat(twice.output()).contains("runs already");
+            assertThat(twice.output()).contains("is already running");
             StoreCommand.Result taken =
                     store.run("cluster", "start", "--base-port", String.valueOf(base), "--dir", folder + "/other");
             assertThat(taken.exitCode()).as(taken.output()).isNotZero();

@@ -234,7 +234,7 @@ class LocalClusterTest {
         CommandRun other = cluster(launcher, "start", "--nodes", "5");
 
         assertThat(again.exitCode()).isEqualTo(ExitCode.CONFLICT);
-        assertThat(again.err()).contains("runs already").contains("store cluster status");
+        assertThat(again.err()).contains("is already running").contains("store cluster status");
         assertThat(other.exitCode()).isEqualTo(ExitCode.CONFLICT);
         assertThat(other.err()).contains("has 1 nodes");
     }

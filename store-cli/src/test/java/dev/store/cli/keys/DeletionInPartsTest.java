@@ -76,7 +76,7 @@ class DeletionInPartsTest {
             CommandRun run = CommandRun.against(member.endpoint()).run("del", "--all");
 
             assertThat(run.out()).startsWith("deleted 2 keys");
-            assertThat(run.err()).contains("in parts");
+            assertThat(run.err()).contains("in batches");
             assertThat(member.requests())
                     .filteredOn(request -> request instanceof DeleteRequest)
                     .allMatch(request ->

@@ -109,7 +109,7 @@ class LockCommandsTest {
             CommandRun run = CommandRun.against(member.endpoint()).run("lock", "show", "l");
 
             assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
-            assertThat(run.err()).isEqualTo("store: nobody holds l\n");
+            assertThat(run.err()).isEqualTo("store: no holder of l\n");
         }
     }
 

@@ -93,7 +93,7 @@ class TrafficCommandsTest {
             delimiter = '|',
             value = {
                 "timeout: 2s | line 1: the policy names no service (expected: a line such as service: payments)",
-                "service: a\\n---\\nservice: a | line 3: service a stands twice (expected: once)",
+                "service: a\\n---\\nservice: a | line 3: service a appears twice (expected: once)",
                 "service: a\\n---\\nservice: b\\nroutes: [{ | line 4, column",
                 "# nothing | contains no policy (expected: fields such as service, routes)"
             })
@@ -151,7 +151,7 @@ class TrafficCommandsTest {
             assertThat(run.err()).isEmpty();
             ConfigRollbackRequest request =
                     (ConfigRollbackRequest) member.requests().get(1);
-            assertThat(run.out()).contains("payments version 6").contains("note: as version 3 was");
+            assertThat(run.out()).contains("payments version 6").contains("note: same content as version 3");
             assertThat(request.getToVersion()).isEqualTo(3);
             assertThat(request.getExpectedVersion()).isEqualTo(5);
         }

@@ -199,8 +199,8 @@ class TransactionFormsTest {
     void jsonInWhichANameStandsTwiceIsRefused() {
         assertThatThrownBy(
                         () -> JsonForm.parse("{\"then\":[{\"put\":{\"key\":\"k\",\"value\":\"a\",\"value\":\"b\"}}]}"))
-                .hasMessageContaining("\"value\" stands twice");
-        assertThatThrownBy(() -> JsonForm.parse("{\"then\":[")).hasMessageContaining("no JSON");
+                .hasMessageContaining("\"value\" appears twice");
+        assertThatThrownBy(() -> JsonForm.parse("{\"then\":[")).hasMessageContaining("invalid JSON");
         assertThatThrownBy(() -> JsonForm.parse("[".repeat(100_000))).hasMessageContaining("nested");
     }
 

@@ -73,7 +73,7 @@ class XdsCommandsTest {
 
         assertThat(run.out().lines().toList().get(1)).contains("a", "n1", "in step");
         assertThat(run.out()).contains("clusters refused: no such policy");
-        assertThat(run.err()).contains("n3 does not answer");
+        assertThat(run.err()).contains("n3 is not responding");
     }
 
     @Test
