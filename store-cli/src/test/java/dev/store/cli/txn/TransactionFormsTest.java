@@ -150,7 +150,7 @@ class TransactionFormsTest {
                 "put a b --ttl  | unknown option --ttl",
                 "get            | expected KEY",
                 "get a b --prefix | more than one of",
-                "get a --limit  | no value",
+                "get a --limit  | missing value",
                 "get a --limit x | whole number",
                 "cas a b        | put, get or del",
             })
@@ -191,7 +191,7 @@ class TransactionFormsTest {
     @Test
     void aMissingBlankLineBeforeTheOperationsIsNamed() {
         assertThatThrownBy(() -> TextForm.parse("put greeting hello\n"))
-                .hasMessageContaining("line 1: no compare")
+                .hasMessageContaining("line 1: not a comparison")
                 .hasMessageContaining("start with the blank line if there are no comparisons");
     }
 
