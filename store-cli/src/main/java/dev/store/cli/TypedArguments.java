@@ -29,7 +29,7 @@ final class TypedArguments {
             if (at >= 0 && !isText(typed)) {
                 return "argument " + (i + 1) + ", character " + (at + 1)
                         + ": bytes that are not UTF-8 (expected: UTF-8 text; pass binary data in a file or"
-                                + " on standard input)";
+                        + " on standard input)";
             }
         }
         return null;

@@ -58,7 +58,8 @@ final class UsageError {
             boolean group = !e.getCommandLine().getSubcommands().isEmpty();
             return group
                     ? "Unknown command: '" + unmatched + "'"
-                    : "\"" + unmatched + "\": too many arguments (expected: quotes around an argument that contains spaces)";
+                    : "\"" + unmatched
+                            + "\": too many arguments (expected: quotes around an argument that contains spaces)";
         }
         ArgSpec argument = e.getArgSpec();
         String value = e.getValue();

@@ -22,9 +22,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "version",
         header = "Show the version and commit of the client and of the members.",
-        description =
-                "Members that do not respond in time (1s, unless --timeout allows more) are omitted. The"
-                        + " exit code is still 0.",
+        description = "Members that do not respond in time (1s, unless --timeout allows more) are omitted. The"
+                + " exit code is still 0.",
         footer = {"", "Examples:", "  store version", "  store version --client"})
 final class VersionCommand extends CallCommand {
     private static final long USUAL_MILLIS_OF_EACH = 1_000;

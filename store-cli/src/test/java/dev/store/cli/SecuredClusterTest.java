@@ -101,7 +101,9 @@ class SecuredClusterTest {
             assertThat(plain.err()).contains("Does it require TLS?");
             assertThat(stranger.err()).contains("signed by nobody who is trusted", "Check --ca");
             assertThat(misnamed.err()).contains("for other names", "--server-name");
-            assertThat(nobody.err()).contains("wants a certificate of the client", "--cert");
+            assertThat(nobody.err())
+                    .containsAnyOf("wants a certificate of the client", "requires a trusted client certificate")
+                    .contains("--cert");
             assertThat(nobody.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
         }
     }

@@ -39,7 +39,11 @@ final class AccessCheck extends CallCommand {
     @Parameters(index = "1", paramLabel = "ACTION", description = "One of ${COMPLETION-CANDIDATES}.")
     ActionName action = ActionName.read;
 
-    @Parameters(index = "2", arity = "0..1", paramLabel = "RESOURCE", description = "The key, service, entry or lock. Default: all names.")
+    @Parameters(
+            index = "2",
+            arity = "0..1",
+            paramLabel = "RESOURCE",
+            description = "The key, service, entry or lock. Default: all names.")
     @Nullable
     String name;
 

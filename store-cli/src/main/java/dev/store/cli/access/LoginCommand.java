@@ -25,7 +25,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "login",
         header = "Log in with a password, and save the token in the context.",
-        description = "If no context is in use, a new one is created from the connection options and environment variables.",
+        description =
+                "If no context is in use, a new one is created from the connection options and environment variables.",
         footer = {
             "",
             "Examples:",

@@ -37,7 +37,8 @@ public final class LogoutCommand extends CallCommand {
         } catch (StoreException e) {
             // The local copy is deleted in any case. A token that is already invalid needs no warning.
             if (e.code() != ErrorCode.UNAUTHENTICATED) {
-                context.err().println("store: the token was deleted locally, but may still be valid: " + e.getMessage());
+                context.err()
+                        .println("store: the token was deleted locally, but may still be valid: " + e.getMessage());
             }
         }
         file.write(known.with(name, kept.with(KnownCluster.TOKEN, "")));

@@ -12,7 +12,10 @@ import picocli.CommandLine.Parameters;
 /** The {@code store role add} command: create a role. */
 @Command(name = "add", header = "Create a role. It has no permissions until you grant some.")
 final class RoleAdd extends CallCommand {
-    @Parameters(index = "0", paramLabel = "ROLE", description = "Role name: 1 to 64 characters from a-z, A-Z, 0-9 and . _ - @ +")
+    @Parameters(
+            index = "0",
+            paramLabel = "ROLE",
+            description = "Role name: 1 to 64 characters from a-z, A-Z, 0-9 and . _ - @ +")
     String name = "";
 
     RoleAdd(Context context) {

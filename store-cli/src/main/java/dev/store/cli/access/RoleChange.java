@@ -22,7 +22,11 @@ abstract class RoleChange extends CallCommand {
     @Parameters(index = "1", paramLabel = "ACTION,...", description = "One or more of read, write and manage.")
     String actions = "";
 
-    @Parameters(index = "2", arity = "0..1", paramLabel = "RESOURCE", description = "The key, service, entry or lock. Default: all names.")
+    @Parameters(
+            index = "2",
+            arity = "0..1",
+            paramLabel = "RESOURCE",
+            description = "The key, service, entry or lock. Default: all names.")
     @Nullable
     String name;
 

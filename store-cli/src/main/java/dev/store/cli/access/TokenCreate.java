@@ -34,14 +34,14 @@ final class TokenCreate extends CallCommand {
             description = "Token name: 1 to 64 characters from a-z, A-Z, 0-9 and . _ - @ +")
     String name = "";
 
-    @Option(
-            names = "--role",
-            paramLabel = "ROLE",
-            order = 1,
-            description = "Role to assign; may be repeated.")
+    @Option(names = "--role", paramLabel = "ROLE", order = 1, description = "Role to assign; may be repeated.")
     List<String> roles = List.of();
 
-    @Option(names = "--ttl", paramLabel = "TIME", order = 2, description = "Lifetime of the token. Default: it never expires.")
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            order = 2,
+            description = "Lifetime of the token. Default: it never expires.")
     @Nullable
     String ttl;
 

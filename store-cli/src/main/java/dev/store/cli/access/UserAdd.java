@@ -24,7 +24,10 @@ import picocli.CommandLine.Parameters;
             "  store user add payments --no-password       authenticates with a certificate"
         })
 final class UserAdd extends CallCommand {
-    @Parameters(index = "0", paramLabel = "USER", description = "User name: 1 to 255 characters from a-z, A-Z, 0-9 and . _ - @ + : | / =")
+    @Parameters(
+            index = "0",
+            paramLabel = "USER",
+            description = "User name: 1 to 255 characters from a-z, A-Z, 0-9 and . _ - @ + : | / =")
     String user = "";
 
     @Mixin
@@ -36,11 +39,7 @@ final class UserAdd extends CallCommand {
             description = "Set no password. The user authenticates with a client certificate or a JWT.")
     boolean noPassword;
 
-    @Option(
-            names = "--role",
-            paramLabel = "ROLE",
-            order = 3,
-            description = "Role to assign; may be repeated.")
+    @Option(names = "--role", paramLabel = "ROLE", order = 3, description = "Role to assign; may be repeated.")
     List<String> roles = List.of();
 
     UserAdd(Context context) {

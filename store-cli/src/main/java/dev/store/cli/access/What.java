@@ -16,7 +16,10 @@ final class What {
             description = "Resource type: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
     KindName kind = KindName.keys;
 
-    @Option(names = "--prefix", order = 2, description = "Treat RESOURCE as a prefix. A trailing `*` has the same effect.")
+    @Option(
+            names = "--prefix",
+            order = 2,
+            description = "Treat RESOURCE as a prefix. A trailing `*` has the same effect.")
     boolean prefix;
 
     @Option(
@@ -32,12 +35,14 @@ final class What {
     KeySelector names(@Nullable String name) {
         if (name == null) {
             if (prefix || to != null) {
-                throw new IllegalArgumentException("RESOURCE: missing (expected: a name, which --prefix and --to require)");
+                throw new IllegalArgumentException(
+                        "RESOURCE: missing (expected: a name, which --prefix and --to require)");
             }
             return null;
         }
         if (kind.ofCluster()) {
-            throw new IllegalArgumentException("RESOURCE: \"" + name + "\" (expected: no name; the resource type " + kind + " has no names)");
+            throw new IllegalArgumentException(
+                    "RESOURCE: \"" + name + "\" (expected: no name; the resource type " + kind + " has no names)");
         }
         if (prefix && to != null) {
             throw new IllegalArgumentException("--prefix and --to: both (expected: one of them)");

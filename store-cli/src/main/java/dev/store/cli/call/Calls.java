@@ -139,7 +139,8 @@ public final class Calls implements AutoCloseable {
             send(to, Math.max(1, deadline.leftMillis()));
             R answer = to.next(method.answers(), Math.max(1, deadline.leftMillis()));
             if (answer == null) {
-                throw new StoreException(ErrorCode.INTERNAL, endpoint() + ": " + method.path() + " returned no response");
+                throw new StoreException(
+                        ErrorCode.INTERNAL, endpoint() + ": " + method.path() + " returned no response");
             }
             return finish(to, answer, Math.max(1, deadline.leftMillis()));
         }

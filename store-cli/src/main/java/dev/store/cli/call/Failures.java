@@ -68,7 +68,8 @@ final class Failures {
         }
         return new StoreException(
                 ErrorCode.CONNECTION_LOST,
-                endpoint + ": does not respond like a Store member; is this the client port? Does it require TLS? (" + reason(e) + ")");
+                endpoint + ": does not respond like a Store member; is this the client port? Does it require TLS? ("
+                        + reason(e) + ")");
     }
 
     /** Throws the error of a finished call, unless its status is OK. */
@@ -117,7 +118,8 @@ final class Failures {
         if (error.code() == ErrorCode.UNIMPLEMENTED) {
             return new StoreException(
                     error.code(),
-                    endpoint + ": does not implement this method; is this the client port? (" + error.getMessage() + ")");
+                    endpoint + ": does not implement this method; is this the client port? (" + error.getMessage()
+                            + ")");
         }
         return error;
     }

@@ -50,7 +50,7 @@ final class CertService extends CertMaking {
                 .anyMatch(name -> name.toLowerCase(Locale.ROOT).endsWith(MEMBER))) {
             throw new IllegalArgumentException("a name that ends with " + MEMBER
                     + " (expected: another name; this suffix identifies cluster members, for which you use"
-                            + " `store cert node`)");
+                    + " `store cert node`)");
         }
         files.makeService(service, hosts);
         return service;

@@ -90,7 +90,8 @@ public final class CertificateFolder {
 
     private void make(String name, Function<PublicKey, X509Certificate> signing) throws IOException {
         if (name.equals(CA)) {
-            throw new IllegalArgumentException("NAME: \"ca\" (expected: another name; this one is reserved for the CA)");
+            throw new IllegalArgumentException(
+                    "NAME: \"ca\" (expected: another name; this one is reserved for the CA)");
         }
         KeyPair pair = Issuer.newKey();
         write(name, pair.getPrivate(), signing.apply(pair.getPublic()));

@@ -161,7 +161,8 @@ final class Issuer {
             return new JcaX509CertificateConverter()
                     .getCertificate(certificate.build(new JcaContentSignerBuilder(algorithm).build(key)));
         } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
-            throw new IllegalArgumentException("cannot issue the certificate for " + subject + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException(
+                    "cannot issue the certificate for " + subject + ": " + e.getMessage(), e);
         }
     }
 }

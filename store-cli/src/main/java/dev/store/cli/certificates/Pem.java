@@ -27,8 +27,7 @@ final class Pem {
             throw new LocalFailure(
                     "FILE_EXISTS",
                     file + ": exists (expected: a new file)",
-                    "Use `store cert renew` to extend an existing certificate, or --force to overwrite"
-                            + " the files.",
+                    "Use `store cert renew` to extend an existing certificate, or --force to overwrite" + " the files.",
                     ExitCode.CONFLICT);
         }
     }

@@ -47,7 +47,8 @@ final class ClusterStart extends LocalCommand {
     @Option(
             names = "--secure",
             order = 3,
-            description = "Enable TLS and access control, and save an administrator's credentials as the current context.")
+            description =
+                    "Enable TLS and access control, and save an administrator's credentials as the current context.")
     boolean secure;
 
     @Option(

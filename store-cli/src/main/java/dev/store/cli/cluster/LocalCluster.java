@@ -119,7 +119,8 @@ final class LocalCluster {
                 throw new LocalFailure(
                         "NOT_READY",
                         "the cluster has no leader after " + millis / 1000 + " s: " + words,
-                        "The nodes keep trying. Their logs are in " + plan.folder() + "/node*/store.log; `store cluster stop` stops them.",
+                        "The nodes keep trying. Their logs are in " + plan.folder()
+                                + "/node*/store.log; `store cluster stop` stops them.",
                         ExitCode.UNAVAILABLE);
             }
             progress.waiting(millis / 1000 + " s: " + words);

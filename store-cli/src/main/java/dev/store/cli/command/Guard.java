@@ -87,19 +87,16 @@ public final class Guard {
                 "Nothing was changed. The member is overloaded: retry later, or choose another member"
                         + " with --endpoints.";
             case NO_LEADER, NOT_READY, REVISION_NOT_REACHED ->
-                "Nothing was changed. Check the members with `store status`; a majority of them must be"
-                        + " running.";
+                "Nothing was changed. Check the members with `store status`; a majority of them must be" + " running.";
             case NO_SPACE -> "Enlarge the disks, or delete keys and then run `store compact REVISION --physical`.";
             case MEMBERSHIP_BUSY, LEARNER_NOT_READY -> "Nothing was changed. Retry later.";
-            case DEADLINE_EXCEEDED, CONNECTION_LOST ->
-                "Check the members with `store status`, or increase --timeout.";
+            case DEADLINE_EXCEEDED, CONNECTION_LOST -> "Check the members with `store status`, or increase --timeout.";
             case OUTCOME_UNKNOWN, STALE_OPERATION, INTERNAL ->
                 "The write may or may not have taken effect. Check before you retry.";
             case COMPACTED -> {
                 String revision = e.details().get("compact_revision");
                 yield revision == null
-                        ? "Older revisions have been compacted; read the current revision and continue"
-                                + " from there."
+                        ? "Older revisions have been compacted; read the current revision and continue" + " from there."
                         : "Revisions below " + revision + " have been compacted; use " + revision + " or a later one.";
             }
             case FUTURE_REVISION -> {

@@ -9,7 +9,8 @@ public final class ReadFlags implements FastOptions {
     @Option(
             names = "--serializable",
             order = 20,
-            description = "Read the contacted member's local state. This is faster and needs no leader, but may be stale.")
+            description =
+                    "Read the contacted member's local state. This is faster and needs no leader, but may be stale.")
     boolean serializable;
 
     @Option(

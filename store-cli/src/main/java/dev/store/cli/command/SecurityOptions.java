@@ -9,9 +9,8 @@ public final class SecurityOptions implements FastOptions {
             names = "--context",
             paramLabel = "NAME",
             order = 104,
-            description =
-                    "Context (saved connection profile) to use; see `store context`. Default:"
-                            + " $STORE_CONTEXT, else the current context.")
+            description = "Context (saved connection profile) to use; see `store context`. Default:"
+                    + " $STORE_CONTEXT, else the current context.")
     @Nullable
     String context;
 
@@ -24,7 +23,11 @@ public final class SecurityOptions implements FastOptions {
     @Nullable
     String ca;
 
-    @Option(names = "--cert", paramLabel = "FILE", order = 106, description = "Client certificate. Default: $STORE_CERT.")
+    @Option(
+            names = "--cert",
+            paramLabel = "FILE",
+            order = 106,
+            description = "Client certificate. Default: $STORE_CERT.")
     @Nullable
     String cert;
 
@@ -40,9 +43,8 @@ public final class SecurityOptions implements FastOptions {
             names = "--server-name",
             paramLabel = "NAME",
             order = 108,
-            description =
-                    "Name to expect in the members' certificates. Default: $STORE_SERVER_NAME, else the"
-                            + " endpoint's host.")
+            description = "Name to expect in the members' certificates. Default: $STORE_SERVER_NAME, else the"
+                    + " endpoint's host.")
     @Nullable
     String serverName;
 
@@ -50,9 +52,8 @@ public final class SecurityOptions implements FastOptions {
             names = "--token",
             paramLabel = "TOKEN|@FILE",
             order = 109,
-            description =
-                    "Authentication token. Prefer @FILE, because other local users can see arguments."
-                            + " Default: $STORE_TOKEN.")
+            description = "Authentication token. Prefer @FILE, because other local users can see arguments."
+                    + " Default: $STORE_TOKEN.")
     @Nullable
     String token;
 

@@ -28,7 +28,10 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"", "Examples:", "  store config export backup", "  store config export pay-only --group pay"})
 final class ConfigExport extends CallCommand {
-    @Parameters(index = "0", paramLabel = "DIR", description = "Target directory. It must be new or empty, unless you pass --overwrite.")
+    @Parameters(
+            index = "0",
+            paramLabel = "DIR",
+            description = "Target directory. It must be new or empty, unless you pass --overwrite.")
     String folder = "";
 
     @Option(names = "--group", paramLabel = "GROUP", order = 1, description = "Export only this group.")

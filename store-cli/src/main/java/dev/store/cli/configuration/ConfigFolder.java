@@ -83,7 +83,8 @@ final class ConfigFolder {
     private Path within(String file) {
         Path target = folder.resolve(file).normalize();
         if (!target.startsWith(folder.normalize())) {
-            throw new LocalFailure("LOCAL_FAILURE", "entry: " + file + " is outside the directory", "", ExitCode.FAILED);
+            throw new LocalFailure(
+                    "LOCAL_FAILURE", "entry: " + file + " is outside the directory", "", ExitCode.FAILED);
         }
         return target;
     }

@@ -21,8 +21,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "With --wait, the command first waits until all selected instances run the canary version."
                     + " If they do not, nothing is promoted and the exit code is 3.",
-            "After promoting, it waits until all subscribers run the version. If they do not, the exit"
-                    + " code is 1.",
+            "After promoting, it waits until all subscribers run the version. If they do not, the exit" + " code is 1.",
             "A member that does not respond for 10 s is ignored, because its subscribers have moved to"
                     + " other members."
         })
@@ -30,7 +29,11 @@ final class ConfigGrayPromote extends ConfigGrayChange {
     @Parameters(index = "0", paramLabel = "ENTRY", description = "Entry name, as GROUP/NAME.")
     String entry = "";
 
-    @Option(names = "--wait", paramLabel = "TIME", order = 1, description = "Total time to wait for subscribers to acknowledge the version, such as 1m.")
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            order = 1,
+            description = "Total time to wait for subscribers to acknowledge the version, such as 1m.")
     @Nullable
     String wait;
 

@@ -16,7 +16,8 @@ final class ConfigGrayRuleOptions {
             converter = Percent.class,
             paramLabel = "N",
             order = 10,
-            description = "Percentage of instances, 1 to 100. A larger percentage includes the instances of a smaller one.")
+            description =
+                    "Percentage of instances, 1 to 100. A larger percentage includes the instances of a smaller one.")
     int percent;
 
     @Option(
@@ -49,7 +50,8 @@ final class ConfigGrayRuleOptions {
                 .addAllCidrs(cidrs)
                 .build();
         if (rule.equals(ConfigGrayRule.getDefaultInstance())) {
-            throw new IllegalArgumentException("rule: missing (expected: --percent, --instance, --for-label or --cidr)");
+            throw new IllegalArgumentException(
+                    "rule: missing (expected: --percent, --instance, --for-label or --cidr)");
         }
         return rule;
     }

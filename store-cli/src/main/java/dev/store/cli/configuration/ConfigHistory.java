@@ -23,10 +23,18 @@ public final class ConfigHistory extends CallCommand {
     @Parameters(index = "0", paramLabel = "ENTRY", description = "Entry name, as GROUP/NAME.")
     String entry = "";
 
-    @Option(names = "--limit", paramLabel = "N", order = 1, description = "Maximum number of versions, 1 to 1000. Default: 100.")
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            order = 1,
+            description = "Maximum number of versions, 1 to 1000. Default: 100.")
     int limit;
 
-    @Option(names = "--before", paramLabel = "VERSION", order = 2, description = "List only versions older than this one.")
+    @Option(
+            names = "--before",
+            paramLabel = "VERSION",
+            order = 2,
+            description = "List only versions older than this one.")
     long before;
 
     @Mixin

@@ -25,7 +25,11 @@ final class ConfigIdentity {
             description = "Read as an instance with this label; may be repeated.")
     Map<String, String> labels = new LinkedHashMap<>();
 
-    @Option(names = "--as-address", paramLabel = "IP", order = 12, description = "Read as an instance with this IP address.")
+    @Option(
+            names = "--as-address",
+            paramLabel = "IP",
+            order = 12,
+            description = "Read as an instance with this IP address.")
     @Nullable
     String address;
 

@@ -46,7 +46,10 @@ final class ConfigImport extends CallCommand {
     /** The maximum number of files that a warning lists by name. */
     private static final int NAMED_FILES = 10;
 
-    @Parameters(index = "0", paramLabel = "DIR", description = "Directory in the format of `store config export`. The manifest is optional.")
+    @Parameters(
+            index = "0",
+            paramLabel = "DIR",
+            description = "Directory in the format of `store config export`. The manifest is optional.")
     String folder = "";
 
     @Option(names = "--dry-run", order = 1, description = "Only validate, and show what would change.")
@@ -70,7 +73,8 @@ final class ConfigImport extends CallCommand {
         }
         if (releases.size() > 1) {
             context.err()
-                    .println("store: " + releases.size() + " releases, each atomic on its own (expected: at most " + Limits.CONFIG_RELEASE_ENTRIES + " entries and " + BATCH_BYTES
+                    .println("store: " + releases.size() + " releases, each atomic on its own (expected: at most "
+                            + Limits.CONFIG_RELEASE_ENTRIES + " entries and " + BATCH_BYTES
                             + " bytes for a single release)");
         }
         List<ConfigOutcome> tried = new ArrayList<>();

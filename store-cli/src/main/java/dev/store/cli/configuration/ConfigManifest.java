@@ -121,6 +121,7 @@ final class ConfigManifest {
     }
 
     private static IllegalArgumentException malformed(RuntimeException e) {
-        return new IllegalArgumentException(NAME + ": " + e.getMessage() + " (expected: a manifest written by `store config export`)", e);
+        return new IllegalArgumentException(
+                NAME + ": " + e.getMessage() + " (expected: a manifest written by `store config export`)", e);
     }
 }

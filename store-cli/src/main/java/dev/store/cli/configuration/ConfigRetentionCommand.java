@@ -31,7 +31,11 @@ final class ConfigRetentionCommand extends CallCommand {
     @Parameters(index = "0", paramLabel = "TARGET", description = "A group (GROUP) or an entry (GROUP/NAME).")
     String target = "";
 
-    @Option(names = "--versions", paramLabel = "N", order = 1, description = "Maximum number of versions, 1 to 10000. Default: 100.")
+    @Option(
+            names = "--versions",
+            paramLabel = "N",
+            order = 1,
+            description = "Maximum number of versions, 1 to 10000. Default: 100.")
     int versions;
 
     @Option(

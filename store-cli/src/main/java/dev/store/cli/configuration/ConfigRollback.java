@@ -30,7 +30,11 @@ final class ConfigRollback extends CallCommand {
     @Parameters(index = "1", paramLabel = "VERSION", description = "The version to restore.")
     long version;
 
-    @Option(names = "--expect", paramLabel = "VERSION", order = 1, description = "Roll back only if this is the newest version.")
+    @Option(
+            names = "--expect",
+            paramLabel = "VERSION",
+            order = 1,
+            description = "Roll back only if this is the newest version.")
     @Nullable
     Long expect;
 

@@ -35,7 +35,10 @@ final class ConfigSearch extends CallCommand {
             .text("TEXT", "text", ConfigMatch::getText)
             .flexible();
 
-    @Parameters(index = "0", paramLabel = "PATTERN", description = "Text to find, or an RE2 regular expression with --regex.")
+    @Parameters(
+            index = "0",
+            paramLabel = "PATTERN",
+            description = "Text to find, or an RE2 regular expression with --regex.")
     String pattern = "";
 
     @Option(

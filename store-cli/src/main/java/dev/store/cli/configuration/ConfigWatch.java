@@ -45,7 +45,11 @@ import picocli.CommandLine.Parameters;
             "  store config watch pay/limits.yaml --limit 2          the current version and the next one"
         })
 final class ConfigWatch extends StreamCommand {
-    @Parameters(index = "0..*", arity = "0..*", paramLabel = "ENTRY", description = "Entries to watch, as GROUP/NAME. Default: all.")
+    @Parameters(
+            index = "0..*",
+            arity = "0..*",
+            paramLabel = "ENTRY",
+            description = "Entries to watch, as GROUP/NAME. Default: all.")
     List<String> entries = new ArrayList<>();
 
     @Option(

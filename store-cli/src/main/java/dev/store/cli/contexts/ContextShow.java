@@ -24,7 +24,11 @@ final class ContextShow extends OfflineCommand {
             KnownCluster.SERVER_NAME,
             KnownCluster.USER);
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "Context name. Default: the current context.")
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "NAME",
+            description = "Context name. Default: the current context.")
     String name = "";
 
     ContextShow(Context context) {

@@ -22,8 +22,7 @@ import picocli.CommandLine.Option;
         name = "get",
         header = "Print the value of a key.",
         description = {
-            "Prints the value and a newline. With --prefix, --from-key or END, lists the keys like"
-                    + " `store range`.",
+            "Prints the value and a newline. With --prefix, --from-key or END, lists the keys like" + " `store range`.",
             "The exit code is 1 if the key does not exist."
         },
         footer = {

@@ -40,7 +40,11 @@ public abstract class KeyArguments implements FastOptions {
 
     /** The variant for commands in which KEY is optional. */
     static final class Optional extends KeyArguments {
-        @Parameters(index = "0", arity = "0..1", paramLabel = "KEY", description = "The key, or the start of the key range.")
+        @Parameters(
+                index = "0",
+                arity = "0..1",
+                paramLabel = "KEY",
+                description = "The key, or the start of the key range.")
         @Nullable
         String key;
 

@@ -138,7 +138,8 @@ final class WatchPrinter implements WatchListener {
 
     @Override
     public void onLagging(long behindRevision, long currentRevision) {
-        tell("this watch is lagging: at revision " + behindRevision + " of " + currentRevision + "; no events are lost");
+        tell("this watch is lagging: at revision " + behindRevision + " of " + currentRevision
+                + "; no events are lost");
     }
 
     @Override

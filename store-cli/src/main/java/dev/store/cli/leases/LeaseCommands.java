@@ -9,7 +9,8 @@ import picocli.CommandLine.Command;
 @Command(
         name = "lease",
         header = "Grant, keep alive, show and revoke leases.",
-        description = "Keys attached to a lease (store put --lease ID) are deleted when the lease expires or is revoked.",
+        description =
+                "Keys attached to a lease (store put --lease ID) are deleted when the lease expires or is revoked.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",

@@ -27,7 +27,11 @@ final class LeaseGrant extends CallCommand {
             description = "Time to live without a keepalive, 1s to 365d. A bare number means seconds.")
     String ttl = "";
 
-    @Option(names = "--id", paramLabel = "ID", order = 1, description = "Lease id to use. Default: chosen by the server.")
+    @Option(
+            names = "--id",
+            paramLabel = "ID",
+            order = 1,
+            description = "Lease id to use. Default: chosen by the server.")
     long id;
 
     LeaseGrant(Context context) {

@@ -38,7 +38,11 @@ public final class ElectCommand extends HoldingCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Election name.")
     String name = "";
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "VALUE", description = "Value that observers see, such as the leader's address.")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "VALUE",
+            description = "Value that observers see, such as the leader's address.")
     @Nullable
     String value;
 

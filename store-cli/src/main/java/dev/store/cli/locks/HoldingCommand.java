@@ -35,10 +35,15 @@ public abstract class HoldingCommand extends StreamCommand {
             paramLabel = "TIME",
             defaultValue = "10s",
             order = 11,
-            description = "Lease TTL: how long the lock stays held if this process is killed. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Lease TTL: how long the lock stays held if this process is killed. Default: ${DEFAULT-VALUE}.")
     String ttl = "10s";
 
-    @Option(names = "--owner", paramLabel = "NAME", order = 12, description = "Owner name. Default: derived from the host and process.")
+    @Option(
+            names = "--owner",
+            paramLabel = "NAME",
+            order = 12,
+            description = "Owner name. Default: derived from the host and process.")
     @Nullable
     String owner;
 
@@ -47,7 +52,8 @@ public abstract class HoldingCommand extends StreamCommand {
             paramLabel = "TIME",
             defaultValue = "5s",
             order = 13,
-            description = "Time between SIGTERM and SIGKILL for COMMAND if the lock is lost. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Time between SIGTERM and SIGKILL for COMMAND if the lock is lost. Default: ${DEFAULT-VALUE}.")
     String grace = "5s";
 
     HoldingCommand(Context context) {

@@ -16,8 +16,7 @@ import picocli.CommandLine.Parameters;
         name = "add",
         header = "Add a member as a learner.",
         description = {
-            "A learner replicates the log and serves reads, but does not vote. Promote it when it has"
-                    + " caught up.",
+            "A learner replicates the log and serves reads, but does not vote. Promote it when it has" + " caught up.",
             "The node must already be running, with an empty data directory and cluster.join: true.",
             "The default timeout is 30 s, as for all membership changes."
         },

@@ -82,7 +82,10 @@ public final class StatusCommand extends CallCommand {
 
     private static final long USUAL_MILLIS_OF_EACH = 2_000;
 
-    @Option(names = "--cluster", order = 1, description = "Query all members of the cluster, not only the configured endpoints.")
+    @Option(
+            names = "--cluster",
+            order = 1,
+            description = "Query all members of the cluster, not only the configured endpoints.")
     boolean wholeCluster;
 
     public StatusCommand(Context context) {

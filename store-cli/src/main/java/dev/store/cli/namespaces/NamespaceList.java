@@ -21,9 +21,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "list",
         header = "List namespaces with their usage and quotas.",
-        description =
-                "WATCHES and CHANGES/S (writes per second) cover only the contacted member, and are"
-                        + " tracked only for namespaces with a quota.")
+        description = "WATCHES and CHANGES/S (writes per second) cover only the contacted member, and are"
+                + " tracked only for namespaces with a quota.")
 final class NamespaceList extends CallCommand {
     private static final Columns<NamespaceUse> COLUMNS = new Columns<NamespaceUse>()
             .text("NAMESPACE", "namespace", NamespaceUse::getNamespace)

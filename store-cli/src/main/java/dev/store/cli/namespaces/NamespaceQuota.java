@@ -35,7 +35,10 @@ import picocli.CommandLine.Parameters;
             "  store namespace quota shop --keys none"
         })
 final class NamespaceQuota extends CallCommand {
-    @Parameters(index = "0", paramLabel = "NAMESPACE", description = "Namespace name. The namespace may still be empty.")
+    @Parameters(
+            index = "0",
+            paramLabel = "NAMESPACE",
+            description = "Namespace name. The namespace may still be empty.")
     String limited = "";
 
     @Option(

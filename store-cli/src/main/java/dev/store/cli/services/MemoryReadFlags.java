@@ -7,7 +7,10 @@ import picocli.CommandLine.Option;
 
 /** The consistency options of a discovery read, which a member serves from its memory by default. */
 final class MemoryReadFlags {
-    @Option(names = "--linearizable", order = 20, description = "Make a linearizable read instead of reading one member's local state.")
+    @Option(
+            names = "--linearizable",
+            order = 20,
+            description = "Make a linearizable read instead of reading one member's local state.")
     boolean linearizable;
 
     @Option(

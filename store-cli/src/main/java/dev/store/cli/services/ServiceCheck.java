@@ -67,7 +67,8 @@ final class ServiceCheck extends CallCommand {
     protected int run(Calls calls) throws IOException {
         String reported = status;
         if (check.isEmpty() != (reported == null)) {
-            throw new IllegalArgumentException("--status and CHECK (expected: both to report a status, or neither to show the checks)");
+            throw new IllegalArgumentException(
+                    "--status and CHECK (expected: both to report a status, or neither to show the checks)");
         }
         return reported == null ? show(calls) : report(calls, reported);
     }

@@ -15,7 +15,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "forget",
         header = "Delete a service that has no instances, and its policy.",
-        description = "A service remains listed after its last instance is removed, until you delete it with this command.")
+        description =
+                "A service remains listed after its last instance is removed, until you delete it with this command.")
 final class ServiceForget extends CallCommand {
     @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
     String service = "";

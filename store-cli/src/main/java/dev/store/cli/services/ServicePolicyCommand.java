@@ -53,9 +53,8 @@ final class ServicePolicyCommand extends CallCommand {
             names = "--protect",
             paramLabel = "PERCENT",
             order = 1,
-            description =
-                    "Panic threshold: below this percentage of healthy instances, all are returned and"
-                            + " none is removed; 0 disables it. Default: 30.")
+            description = "Panic threshold: below this percentage of healthy instances, all are returned and"
+                    + " none is removed; 0 disables it. Default: 30.")
     @Nullable
     Integer protect;
 

@@ -66,20 +66,33 @@ final class ServiceRegister extends StreamCommand {
     @Parameters(index = "1", paramLabel = "ADDRESS:PORT", description = "Address at which callers reach the instance.")
     String address = "";
 
-    @Parameters(index = "2..*", arity = "0..*", paramLabel = "COMMAND", description = "Command to run while the instance is registered, after --.")
+    @Parameters(
+            index = "2..*",
+            arity = "0..*",
+            paramLabel = "COMMAND",
+            description = "Command to run while the instance is registered, after --.")
     List<String> command = List.of();
 
-    @Option(names = "--node", paramLabel = "NODE", order = 1, description = "Node of the instance. Default: this host's name.")
+    @Option(
+            names = "--node",
+            paramLabel = "NODE",
+            order = 1,
+            description = "Node of the instance. Default: this host's name.")
     String node = "";
 
-    @Option(names = "--id", paramLabel = "ID", order = 2, description = "Instance id, unique on its node. Default: the port.")
+    @Option(
+            names = "--id",
+            paramLabel = "ID",
+            order = 2,
+            description = "Instance id, unique on its node. Default: the port.")
     String id = "";
 
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
             order = 3,
-            description = "Make the instance ephemeral: it becomes critical after this time without a heartbeat, 1s to 1d.")
+            description =
+                    "Make the instance ephemeral: it becomes critical after this time without a heartbeat, 1s to 1d.")
     @Nullable
     String ttl;
 

@@ -64,7 +64,12 @@ final class ServiceResolve extends CallCommand {
             description = "Filter by status: passing, warning or critical; may be repeated.")
     List<String> statuses = List.of();
 
-    @Option(names = "--tag", split = ",", paramLabel = "TAG", order = 3, description = "Filter by tag; may be repeated, and all must match.")
+    @Option(
+            names = "--tag",
+            split = ",",
+            paramLabel = "TAG",
+            order = 3,
+            description = "Filter by tag; may be repeated, and all must match.")
     List<String> tags = List.of();
 
     @Option(names = "--version", paramLabel = "VERSION", order = 4, description = "Filter by version.")
@@ -87,7 +92,11 @@ final class ServiceResolve extends CallCommand {
     @Option(names = "--caller-zone", paramLabel = "ZONE", order = 8, description = "Prefer instances in this zone.")
     String callerZone = "";
 
-    @Option(names = "--caller-region", paramLabel = "REGION", order = 9, description = "After the zone, prefer instances in this region.")
+    @Option(
+            names = "--caller-region",
+            paramLabel = "REGION",
+            order = 9,
+            description = "After the zone, prefer instances in this region.")
     String callerRegion = "";
 
     @Option(names = "--limit", paramLabel = "N", order = 10, description = "Maximum number of instances. Default: all.")
@@ -123,7 +132,9 @@ final class ServiceResolve extends CallCommand {
 
     private void print(ResolveResponse response) throws IOException {
         if (response.getProtected() && !json()) {
-            context.err().println("store: protected: too few instances of " + service + " are healthy, so all instances are listed");
+            context.err()
+                    .println("store: protected: too few instances of " + service
+                            + " are healthy, so all instances are listed");
         }
         Listing<InstanceState> instances = listing("instances", COLUMNS);
         instances.add(response.getInstancesList());

@@ -35,7 +35,11 @@ import picocli.CommandLine.Parameters;
             "  store service watch --names          only the service names"
         })
 final class ServiceWatchCommand extends StreamCommand {
-    @Parameters(index = "0", arity = "0..1", paramLabel = "SERVICE", description = "Service name. Default: all services.")
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "SERVICE",
+            description = "Service name. Default: all services.")
     String service = "";
 
     @Option(names = "--names", order = 1, description = "Watch only the service names, without instances.")

@@ -37,7 +37,8 @@ final class Policies {
             String service = said.substring(start.length()).replaceFirst(" \\(expected: .*", "");
             throw new StoreException(
                     e.code(),
-                    "service: \"" + service + "\" has no traffic policy (expected: a service that `store traffic list` shows)",
+                    "service: \"" + service
+                            + "\" has no traffic policy (expected: a service that `store traffic list` shows)",
                     e.details(),
                     null);
         }

@@ -83,7 +83,8 @@ final class PolicyFile {
     private List<Policy> policies(ByteString bytes) {
         List<Part> parts = parts(text(bytes));
         if (parts.isEmpty()) {
-            throw new IllegalArgumentException(path + ": contains no policy (expected: fields such as service, routes)");
+            throw new IllegalArgumentException(
+                    path + ": contains no policy (expected: fields such as service, routes)");
         }
         if (service != null && parts.size() > 1) {
             throw new IllegalArgumentException(

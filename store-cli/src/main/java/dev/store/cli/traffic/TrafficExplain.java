@@ -71,7 +71,11 @@ final class TrafficExplain extends CallCommand {
     @Nullable
     String file;
 
-    @Option(names = "--instance", paramLabel = "ID", order = 6, description = "Instance id of the caller, for canary releases.")
+    @Option(
+            names = "--instance",
+            paramLabel = "ID",
+            order = 6,
+            description = "Instance id of the caller, for canary releases.")
     String instance = "";
 
     @Option(

@@ -22,7 +22,11 @@ final class TrafficHistory extends CallCommand {
     @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
     String service = "";
 
-    @Option(names = "--limit", paramLabel = "N", order = 1, description = "Maximum number of versions, 1 to 1000. Default: 100.")
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            order = 1,
+            description = "Maximum number of versions, 1 to 1000. Default: 100.")
     int limit;
 
     @Mixin

@@ -84,7 +84,7 @@ final class TrafficRollback extends CallCommand {
                 .mapToLong(ConfigEntry::getVersion)
                 .filter(one -> history.getNewestVersion() == 0 || one < history.getNewestVersion())
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "policy of " + service + ": has no version before the newest (expected: a version to roll back to)"));
+                .orElseThrow(() -> new IllegalArgumentException("policy of " + service
+                        + ": has no version before the newest (expected: a version to roll back to)"));
     }
 }
