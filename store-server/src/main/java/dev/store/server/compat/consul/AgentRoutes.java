@@ -23,7 +23,7 @@ final class AgentRoutes {
     private static final Duration HASH_WAIT_MAX = Duration.ofMinutes(10);
     private static final int HASH_CHARACTERS = 16;
 
-    /** From the best to the worst. */
+    /** The health states, from best to worst. */
     private static final List<String> STATES = List.of("passing", "warning", "critical", "maintenance");
 
     private final RecentOutputs outputs = new RecentOutputs();
@@ -87,7 +87,7 @@ final class AgentRoutes {
         });
     }
 
-    /** An instance, and a revision at which it was at least this new. */
+    /** An instance, and a revision up to which it is known to be current. */
     private record Read(InstanceState state, long revision) {}
 
     private static CompletableFuture<Read> read(Ask ask) {
@@ -176,7 +176,11 @@ final class AgentRoutes {
         return states.max(Comparator.comparingInt(STATES::indexOf)).orElseThrow();
     }
 
-    /** @param reason one of {@link #STATES}, or the text that says what was not found */
+    /**
+     * Builds a health response whose HTTP status reflects the state.
+     *
+     * @param reason one of {@link #STATES}, or a message that says what was not found
+     */
     private static Answer withStatus(Ask ask, JsonNode json, String reason) {
         int status =
                 switch (reason) {

@@ -20,12 +20,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The routes below {@code /v1/agent/} that change services, checks and maintenance mode. Each member is the agent of every host. */
+/**
+ * The routes below {@code /v1/agent/} that change services, checks and maintenance mode. Every member acts as the
+ * Consul agent of every host.
+ */
 final class AgentWrites {
     private static final AccessAction WRITE = AccessAction.ACCESS_ACTION_WRITE;
     private static final Set<String> UPDATE_FIELDS = Json.names("Status Output");
 
-    /** Room for the note that says how much of an output was cut. */
+    /** Room for the note that says how much of an output was truncated. */
     private static final int CUT_NOTE_BYTES = 48;
 
     private final RecentOutputs outputs;
@@ -53,7 +56,7 @@ final class AgentWrites {
                 .put("agent/check/update/", this::update);
     }
 
-    /** A write for which the service is known only after a lookup. */
+    /** Runs a write whose service is known only after a lookup. */
     private static CompletableFuture<Answer> write(Ask ask, Function<Registrar, CompletableFuture<?>> write) {
         return Registrar.run(ask, ask.backend().requireSomeService(ask), write).thenApply(done -> Answer.empty(200));
     }
@@ -130,7 +133,7 @@ final class AgentWrites {
         return ask.params().isTrue("enable");
     }
 
-    /** As in Consul, enabling it again changes nothing, not even the reason. */
+    /** As in Consul, enabling maintenance mode again changes nothing, not even the reason. */
     private static CompletableFuture<Answer> serviceMaintenance(Ask ask) {
         boolean enable = isEnabled(ask);
         String id = ask.name("service ID");
@@ -192,7 +195,8 @@ final class AgentWrites {
                 .filter(each -> each.hasReported() && each.getName().equals(StoredFields.checkName(id)))
                 .findFirst()
                 .orElse(null);
-        // An instance of another interface may have heartbeats and no check. It can only say that it is alive.
+        // An instance registered through another interface may have heartbeats but no check. A report can then only act
+        // as a heartbeat.
         boolean heartbeatOnly = instance.getTtlMs() > 0
                 && status == HealthStatus.HEALTH_STATUS_PASSING
                 && id.equals(CheckForm.defaultId(instance.getId(), 0, 1))
@@ -211,7 +215,7 @@ final class AgentWrites {
                 .setOutput(cut(output, ShownChecks.outputMax(check)))
                 .build();
         boolean sharedTtl = instance.getTtlMs() > 0 && check.getReported().getTtlMs() == 0;
-        // The status comes first, so that a heartbeat never revives an earlier one.
+        // The status is written first, so that the heartbeat never revives the previous status.
         return ask.call(DiscoveryGrpc.getUpdateCheckMethod(), request).thenCompose(response -> {
             outputs.reported(registrar.places().namespace(), owner.state(), id, request.getOutput());
             return sharedTtl ? heartbeat(ask, instance) : CompletableFuture.completedFuture(null);

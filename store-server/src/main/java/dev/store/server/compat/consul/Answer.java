@@ -13,13 +13,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request is answered with.
+ * The response to a Consul request, before it is serialized.
  *
- * @param json makes what is told; null if it is not JSON
- * @param bytes what is told otherwise, as it is
- * @param weight about as many bytes are to be written as JSON
- * @param index the index that a caller may wait with; 0 where nobody does
- * @param headers in addition to those that every response has
+ * @param json builds the JSON body; null if the body is not JSON or is already serialized
+ * @param bytes the body if {@code json} is null
+ * @param weight the estimated size of the JSON body in bytes
+ * @param index the value of {@code X-Consul-Index}, for blocking queries; 0 if the route has no index
+ * @param headers headers in addition to those that every response has
  */
 record Answer(
         int status,
@@ -33,7 +33,7 @@ record Answer(
         return json(0, () -> node);
     }
 
-    /** One that is made where it holds up nobody. */
+    /** A JSON response that is built lazily, so that a large one does not block the event loop. */
     static Answer json(long weight, Supplier<JsonNode> node) {
         return new Answer(200, node, HttpData.empty(), MediaType.JSON, weight, 0, Map.of());
     }
@@ -46,7 +46,7 @@ record Answer(
         return new Answer(200, null, bytes, MediaType.PLAIN_TEXT, 0, 0, Map.of());
     }
 
-    /** JSON that is written already. */
+    /** A response with JSON that is already serialized. */
     static Answer writtenJson(HttpData json) {
         return new Answer(200, null, json, MediaType.JSON, 0, 0, Map.of());
     }
@@ -69,7 +69,10 @@ record Answer(
         return new Answer(status, json, bytes, type, weight, index, more);
     }
 
-    /** The same with its JSON written; a large one beside the event loop, where it would hold up all connections. */
+    /**
+     * Serializes the JSON body. A large body is serialized off the event loop, where it would delay all other
+     * connections.
+     */
     CompletableFuture<Answer> written(ServiceRequestContext request, boolean pretty) {
         Supplier<JsonNode> tree = json;
         if (tree == null) {

@@ -19,11 +19,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * One request, and the way to what answers it.
+ * One request to the Consul API, with the collaborators that its route handler needs.
  *
- * @param rest what follows the path of the route, as it was sent
- * @param from IP address of the caller
- * @param store makes calls in the name of the caller, which end when he has gone
+ * @param rest the part of the path after the route's prefix, still percent-encoded
+ * @param from the caller's IP address
+ * @param store makes in-process calls on behalf of the caller; they are cancelled when the caller disconnects
  */
 record Ask(
         ServiceRequestContext context,
@@ -38,7 +38,7 @@ record Ask(
         SessionMonitor monitor) {
     private static final Duration CALL_LIMIT = Duration.ofSeconds(10);
 
-    /** The namespace; Store and Consul give the same one to those who name none. */
+    /** The requested namespace. Empty means the default namespace, in both Store and Consul. */
     String namespace() {
         String parameter = params.text("ns");
         return parameter.isEmpty() ? context.request().headers().get("x-consul-namespace", "") : parameter;
@@ -84,7 +84,7 @@ record Ask(
         }
     }
 
-    /** What follows the path of the route as a text; fails if there is nothing. */
+    /** The decoded part of the path after the route's prefix; fails if it is empty. */
     String name(String what) {
         String name = Percent.path(rest).toStringUtf8();
         if (name.isEmpty()) {
@@ -93,7 +93,7 @@ record Ask(
         return name;
     }
 
-    /** How fresh the response must be. A bound on staleness is met by a linearizable read. */
+    /** The read consistency that the request asks for. A bound on staleness is met by a linearizable read. */
     ReadOptions read() {
         Duration maxStale = params.duration("max_stale");
         boolean bounded = maxStale != null && !maxStale.isZero();
@@ -109,19 +109,22 @@ record Ask(
                 .build();
     }
 
-    /** Makes a call with one answer. */
+    /** Makes a unary call with a deadline. */
     <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request) {
         return Calls.call(
                 store.newCall(method, options().withDeadlineAfter(CALL_LIMIT.toMillis(), TimeUnit.MILLISECONDS)),
                 request);
     }
 
-    /** The same for a read, which the member gives up by itself: a deadline would cost a twentieth of a resolve. */
+    /**
+     * Makes a unary read without a deadline. The member times reads out itself, and a deadline would add 5% to the cost
+     * of a resolve.
+     */
     <Q, A> CompletableFuture<A> look(MethodDescriptor<Q, A> method, Q request) {
         return Calls.call(store.newCall(method, options()), request);
     }
 
-    /** Makes a call with many answers; completes after the last one. */
+    /** Makes a server-streaming call, and completes after the last response. */
     <Q, A> CompletableFuture<Void> stream(MethodDescriptor<Q, A> method, Q request, Consumer<A> each) {
         CompletableFuture<Void> end = new CompletableFuture<>();
         ClientCalls.asyncServerStreamingCall(store.newCall(method, options()), request, new Each<>(each, end));
@@ -136,7 +139,7 @@ record Ask(
         return result.whenCompleteAsync((value, failure) -> {}, context.eventLoop());
     }
 
-    /** Answers are dealt with on the connection's own thread, not on those that they come from. */
+    /** Call options that deliver responses on the connection's event loop, not on the thread that produced them. */
     CallOptions options() {
         return CallOptions.DEFAULT.withExecutor(context.eventLoop());
     }

@@ -44,9 +44,12 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
- * Gives routes what no call on behalf of the caller can: the caller's permissions, and this member's own view of services, keys and
- * leases. For example, Consul's clients name an instance by its id alone, so it must be looked up among services that the caller may
- * not list. A route must filter what it returns of this data by {@link Permissions}. Futures for a request complete on its event loop.
+ * Gives route handlers the data that no call on behalf of the caller can: the caller's permissions, and this member's
+ * view of services, keys and leases.
+ *
+ * <p>For example, Consul's clients name an instance by its id alone, so it must be looked up among services that the
+ * caller may not list. A route must filter this data by {@link Permissions} before it returns any of it. Futures for a
+ * request complete on the request's event loop.
  */
 final class Backend {
     /** The service under which Consul lists its servers. */
@@ -79,7 +82,7 @@ final class Backend {
         return Requests.namespace(ask.namespace());
     }
 
-    /** The caller's permissions. Nothing is demanded, so the route must go on to make an authorized call. */
+    /** The caller's permissions. This checks none, so the route must go on to make an authorized call. */
     CompletableFuture<Permissions> permissions(Ask ask) {
         if (core.gate().table().mode() == AccessMode.ACCESS_MODE_OFF) {
             Caller anonymous = Caller.anonymous(ask.from(), Caller.STORE).in(ask.namespace());
@@ -94,7 +97,7 @@ final class Backend {
         return admit(ask, (rights, caller) -> rights.demandSome(AccessKind.ACCESS_KIND_SERVICES, namespace));
     }
 
-    /** Fails unless the caller may do something with one service. */
+    /** Fails unless the caller may perform the action on the service. */
     CompletableFuture<Permissions> requireService(Ask ask, AccessAction action, String service) {
         Demand demand =
                 new Demand(List.of(action), AccessKind.ACCESS_KIND_SERVICES, namespace(ask), NameSpan.of(service));
@@ -137,12 +140,12 @@ final class Backend {
         });
     }
 
-    /** Completes with the revision that the view of services shows, once it is as fresh as the options demand. */
+    /** Completes with the revision of the service view, once the view is as fresh as the options require. */
     CompletableFuture<Long> fresh(Ask ask, ReadOptions read) {
         return ask.onEventLoop(core.records().fresh(read));
     }
 
-    /** This member's view of services. A route must filter what it returns of it. */
+    /** This member's view of services. A route must filter it by the caller's permissions. */
     KnownServices services() {
         return services;
     }
@@ -153,7 +156,7 @@ final class Backend {
                 .thenApply(revision -> new Places(services, permissions, ask.from(), revision, departed));
     }
 
-    /** Whether all members support node records and options of single checks. */
+    /** Whether all members support node records and per-check options. */
     CompletableFuture<Boolean> isUpgraded(Ask ask) {
         return ask.onEventLoop(level.isReached());
     }
@@ -169,7 +172,7 @@ final class Backend {
         }));
     }
 
-    /** Leaves out the keys of other teams' sessions, unless a session holds a key that the caller may read. */
+    /** Filters out the keys of other teams' sessions, except for sessions that hold a key that the caller may read. */
     CompletableFuture<List<KeyValue>> visibleSessions(Ask ask, List<KeyValue> sessions) {
         return permissions(ask)
                 .thenCompose(permissions -> permissions.isShown(OwnKeys.prefix(ByteString.EMPTY))
@@ -190,7 +193,7 @@ final class Backend {
         return core.replica().lease(leaseId).isPresent();
     }
 
-    /** Grants a lease in the member's own name, which no quota limits. */
+    /** Grants a lease as an internal job, which is exempt from quotas. */
     CompletableFuture<?> grantBeyondQuota(Ask ask, long leaseId, long ttlMs) {
         return ask.onEventLoop(core.records()
                 .commit(RecordCommand.by(JOB.in(ask.namespace()))
@@ -198,7 +201,10 @@ final class Backend {
                         .build()));
     }
 
-    /** Revokes a lease that this request has granted, if nothing is attached to it. If that fails, the lease expires by itself. */
+    /**
+     * Revokes a lease that this request has granted, if no key is attached to it. If that fails, the lease expires by
+     * itself.
+     */
     void revokeIfEmpty(Ask ask, long leaseId) {
         if (core.replica()
                 .lease(leaseId)
@@ -211,7 +217,10 @@ final class Backend {
         }
     }
 
-    /** The wanted instances of some services in this member's view, which has reached at least the given revision. */
+    /**
+     * The matching instances of the named services in this member's view, which has reached at least the given
+     * revision.
+     */
     ServiceReads.Found find(
             String namespace, long revision, Collection<String> names, Predicate<InstanceState> wanted) {
         List<InstanceState> instances = new ArrayList<>();

@@ -53,7 +53,7 @@ record CatalogCheck(String id, String serviceId, JsonNode form) {
             if (id.isEmpty() && serviceId.isEmpty()) {
                 throw ConsulException.badRequest("Missing CheckID: a check needs a CheckID or a Name");
             }
-            // Consul refuses these forms. Store has always taken them as checks of the service.
+            // Consul rejects these forms. Store has always accepted them as checks of the service.
             boolean ofService = id.isEmpty() || i >= outside || CheckForm.hasKind(form);
             String owner = Json.text(form, "ServiceID");
             checks.add(new CatalogCheck(
@@ -107,7 +107,10 @@ record CatalogCheck(String id, String serviceId, JsonNode form) {
         return definition;
     }
 
-    /** A value of another type would keep Go's clients from decoding any list that has this check. */
+    /**
+     * Converts a field to Consul's type for it. A value of another type would keep Go clients from decoding any list
+     * that has this check.
+     */
     private static JsonNode typed(JsonNode definition, String name) {
         return switch (name) {
             case "TLSSkipVerify", "TCPUseTLS", "GRPCUseTLS" -> BooleanNode.valueOf(Json.flag(definition, name));

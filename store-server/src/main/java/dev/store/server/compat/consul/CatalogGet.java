@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * An operation of a transaction that reads a node, a service or a check.
+ * A transaction operation that reads a node, a service or a check.
  *
- * @param position its place in the transaction, from 0
+ * @param position its position in the transaction, from 0
  * @param kind {@code Node}, {@code Service} or {@code Check}
  * @param id the id of the service or check; for a node, its id if the client gave one
  */
@@ -20,7 +20,7 @@ record CatalogGet(int position, String kind, String node, String id) {
     private static final String SERVICE = "Service";
     private static final String CHECK = "Check";
 
-    /** Reads an operation that is not about keys. Fails unless its verb is {@code get}. */
+    /** Parses an operation that is not a KV operation. Fails unless its verb is {@code get}. */
     static CatalogGet parse(Ask ask, int position, JsonNode op) {
         String kind = Stream.of(NODE, SERVICE, CHECK)
                 .filter(name -> !Json.field(op, name).isMissingNode())
@@ -71,7 +71,7 @@ record CatalogGet(int position, String kind, String node, String id) {
         return found.findFirst().map(json -> Json.object().set(kind, json));
     }
 
-    /** The error if nothing is found, in Consul's words. */
+    /** Consul's error text for the case that nothing is found. */
     String missing() {
         String what = kind.equals(NODE) ? "" : (kind.equals(SERVICE) ? "service " : "check ") + Json.shown(id) + " on ";
         return what + "node " + Json.shown(node) + " doesn't exist";

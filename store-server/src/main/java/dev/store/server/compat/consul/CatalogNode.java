@@ -50,7 +50,7 @@ record CatalogNode(
         return new CatalogNode(address, address, MissingNode.getInstance(), true, null, 1);
     }
 
-    /** The node with a name in any letter case, among the services that are visible; null if there is none. */
+    /** Finds a node by name, ignoring case and considering only visible services; null if there is none. */
     static @Nullable CatalogNode find(
             KnownServices services, String namespace, String name, Predicate<String> visible) {
         return Stream.concat(
@@ -107,7 +107,7 @@ record CatalogNode(
                 .equals(meta().path(entry.getKey()).textValue()));
     }
 
-    /** The fields with which both a node and a row of the catalog begin. */
+    /** The fields that a node and a row of {@code catalog/service} have in common. */
     ObjectNode head(String datacenter) {
         return Json.object()
                 .put("ID", id())

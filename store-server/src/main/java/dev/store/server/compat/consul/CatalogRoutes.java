@@ -17,7 +17,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The routes below {@code /v1/catalog/} and {@code /v1/health/}. They show what is registered, through whichever interface. */
+/**
+ * The routes below {@code /v1/catalog/} and {@code /v1/health/}. They show all instances, whichever interface
+ * registered them.
+ */
 final class CatalogRoutes {
     private static final List<String> STATES =
             List.of("any", "passing", "warning", "critical", "unknown", "maintenance");
@@ -108,7 +111,7 @@ final class CatalogRoutes {
                 .at(found.index(known)));
     }
 
-    /** All nodes by their names in any letter case: those with a record, those with an instance, and the caller's. */
+    /** All nodes by case-insensitive name: those with a record, those with an instance, and the caller's own. */
     private static Map<String, CatalogNode> nodes(Ask ask, ServiceReads.Found found) {
         Map<String, CatalogNode> nodes = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         Stream.concat(found.nodes().stream(), found.instances().stream())

@@ -20,10 +20,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code catalog/register} and {@code catalog/deregister}, by which a caller describes other nodes.
+ * Handles {@code catalog/register} and {@code catalog/deregister}, with which a caller registers other nodes and their
+ * services.
  *
- * <p>A caller that may write only its service gets no node record: the node's details are then stored with the instance, and the
- * node's checks become checks of the instance. The same holds during a rolling upgrade.
+ * <p>A caller that may write only its service gets no node record: the node's details are then stored with the
+ * instance, and the node's checks become checks of the instance. The same holds during a rolling upgrade.
  */
 final class CatalogWrites {
     private static final AccessAction WRITE = AccessAction.ACCESS_ACTION_WRITE;
@@ -154,7 +155,9 @@ final class CatalogWrites {
                 0);
     }
 
-    /** Instances that an earlier release stored do not say which route registered them. */
+    /**
+     * Whether the node has an agent. Instances stored by an earlier release do not record which route registered them.
+     */
     private boolean hasAgent() {
         return name.equals(places.host())
                 || places.on(name).stream().anyMatch(known -> StoredFields.source(known.registered())
@@ -255,7 +258,7 @@ final class CatalogWrites {
         return Registrar.each(preferWritable(owners), owner -> registrar.removeCheck(owner, check));
     }
 
-    /** The record goes last, so that no instance is served without the checks of its node. */
+    /** Deletes the node record last, so that no instance is served without the checks of its node. */
     private CompletableFuture<?> removeNode(String node) {
         List<KnownInstance> instances = places.on(node);
         KnownInstance record = places.record(node);

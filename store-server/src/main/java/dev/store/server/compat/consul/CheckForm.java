@@ -23,7 +23,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Translates the check definitions of the agent's routes. The owner reports a TTL check, and members run the other kinds. */
+/**
+ * Translates Consul's check definitions into checks of the registry. The owner reports the status of a TTL check, and
+ * members run the other kinds.
+ */
 final class CheckForm {
     /** As in Consul. */
     private static final Duration DEREGISTER_AFTER_MIN = Duration.ofMinutes(1);
@@ -46,7 +49,7 @@ final class CheckForm {
         return KINDS.stream().anyMatch(kind -> !Json.isZero(Json.field(check, kind)));
     }
 
-    /** The id in a definition; {@code otherwise} if it has none. */
+    /** The id in a definition, or {@code otherwise} if it has none. */
     static String id(JsonNode check, String otherwise) {
         return Stream.of(Json.text(check, "CheckID"), Json.text(check, "ID"))
                 .filter(id -> !id.isEmpty())
@@ -54,7 +57,7 @@ final class CheckForm {
                 .orElse(otherwise);
     }
 
-    /** The id of a service's check that has none of its own. */
+    /** The id of a service check whose definition has no id. */
     static String defaultId(String serviceId, int index, int count) {
         return "service:" + serviceId + (count > 1 ? ":" + (index + 1) : "");
     }
@@ -70,7 +73,11 @@ final class CheckForm {
         return checks;
     }
 
-    /** @param owner the instance or the node record that gets the check */
+    /**
+     * Translates one check definition.
+     *
+     * @param owner the instance or the node record that gets the check
+     */
     static Check of(JsonNode check, String id, InstanceOrBuilder owner) {
         for (String field : SCRIPTS) {
             if (!Json.isZero(Json.field(check, field))) {

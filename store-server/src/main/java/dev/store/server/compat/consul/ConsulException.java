@@ -3,7 +3,7 @@ package dev.store.server.compat.consul;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 
-/** An answer that is an error, in Consul's form: a status and a line of text. */
+/** An error response in Consul's format: an HTTP status and a line of text. */
 final class ConsulException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -30,7 +30,7 @@ final class ConsulException extends RuntimeException {
         return String.valueOf(getMessage());
     }
 
-    /** What clients of Consul are told of any failure: they decide by status and text whether to try again. */
+    /** Translates any failure into a Consul error. Clients use the status and the text to decide whether to retry. */
     static ConsulException of(Throwable failure) {
         Throwable cause = GrpcErrors.unwrap(failure);
         if (cause instanceof ConsulException known) {
@@ -46,7 +46,7 @@ final class ConsulException extends RuntimeException {
             case INVALID_ARGUMENT, DUPLICATE_KEY -> badRequest(text);
             case INSTANCE_NOT_FOUND, CHECK_NOT_FOUND -> notFound(text);
             case OVERLOADED, QUOTA_EXCEEDED, QUOTA_RATE, LOGIN_SLOWED -> new ConsulException(429, text);
-            case INTERNAL -> new ConsulException(500, "internal error; the member's log has more");
+            case INTERNAL -> new ConsulException(500, "internal error; see the member's log for details");
             default -> new ConsulException(500, text);
         };
     }

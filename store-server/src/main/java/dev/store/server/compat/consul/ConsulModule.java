@@ -6,7 +6,7 @@ import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.KnownServices;
 
-/** Consul's HTTP API. */
+/** The server module that serves Consul's HTTP API. */
 public final class ConsulModule implements ServerModule {
     private final KnownServices services;
 

@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The paths below {@code /v1/}, and who answers them. One that ends with a slash stands for all below it. */
+/** The routing table for the paths below {@code /v1/}. A route that ends with a slash matches every path below it. */
 final class ConsulRoutes {
-    /** Answers the requests of a path. */
+    /** Handles the requests of one route. */
     @FunctionalInterface
     interface Handler {
         CompletableFuture<Answer> answer(Ask ask);
@@ -20,7 +20,11 @@ final class ConsulRoutes {
 
     record Route(Set<HttpMethod> methods, Handler handler) {}
 
-    /** @param rest what follows the path of the route */
+    /**
+     * A matched route.
+     *
+     * @param rest the part of the path after the route's prefix
+     */
     record Found(Route route, String rest) {}
 
     private final Map<String, Route> routes = new HashMap<>();
@@ -61,14 +65,14 @@ final class ConsulRoutes {
         return Collections.unmodifiableMap(routes);
     }
 
-    /** The route of a path, which may have more after it if the route ends with a slash. */
+    /** Finds the route for a path; null if there is none. */
     @Nullable
     Found find(String path) {
         Route exact = routes.get(path);
         if (exact != null) {
             return new Found(exact, "");
         }
-        // The longest route that fits; none has more than four parts.
+        // The longest matching prefix wins. No route has more than four segments.
         Found fitting = null;
         int slash = path.indexOf('/');
         for (int parts = 0; slash >= 0 && parts < 4; parts++) {

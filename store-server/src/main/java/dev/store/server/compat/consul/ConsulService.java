@@ -30,7 +30,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes requests below {@code /v1/}, has their routes answer them, and writes the answers as Consul does. */
+/**
+ * The HTTP service for {@code /v1/}: dispatches each request to its route handler, and writes the response in Consul's
+ * format.
+ */
 final class ConsulService implements WholeAnswers {
     private static final Logger LOG = LoggerFactory.getLogger(ConsulService.class);
 
@@ -79,7 +82,10 @@ final class ConsulService implements WholeAnswers {
         return response.mapHeaders(headers -> headers.withMutations(more -> more.set(HttpHeaderNames.ALLOW, allowed)));
     }
 
-    /** The path as it was sent: slashes in a row make another key, and a normalized path has lost them. */
+    /**
+     * The raw path below {@code /v1/}. Consecutive slashes are significant in a key, and normalization would merge
+     * them.
+     */
     private static String below(ServiceRequestContext context) {
         String sent = context.rawPath();
         int query = sent.indexOf('?');
@@ -90,7 +96,7 @@ final class ConsulService implements WholeAnswers {
     private CompletableFuture<HttpResponse> answer(
             ServiceRequestContext context, AggregatedHttpRequest request, ConsulRoutes.Found found) {
         Context.CancellableContext calls = Context.ROOT.withCancellation();
-        // Whoever goes away gives up what he waits for.
+        // A client that disconnects cancels its pending calls.
         var unused = context.log().whenComplete().thenRun(() -> calls.cancel(null));
         boolean[] pretty = {false};
         CompletableFuture<Answer> answer;
@@ -117,7 +123,7 @@ final class ConsulService implements WholeAnswers {
                 .exceptionally(failure -> {
                     ConsulException error = ConsulException.of(failure);
                     if (error.status() == 500) {
-                        LOG.debug("a request failed: path={}", context.path(), failure);
+                        LOG.debug("Consul request failed: path={}", context.path(), failure);
                     }
                     return error(error, context);
                 });
@@ -126,7 +132,7 @@ final class ConsulService implements WholeAnswers {
     private CompletableFuture<Answer> dispatch(Ask ask, ConsulRoutes.Handler handler) {
         String path = below(ask.context());
         boolean agent = path.startsWith("agent/");
-        // Consul's agent answers these itself, whatever datacenter its client is configured with.
+        // Consul's agent serves these itself, whichever datacenter its client is configured with.
         if (!agent && !path.equals("catalog/datacenters") && !path.equals("event/list")) {
             ask.requireThisCluster();
         }
@@ -141,7 +147,7 @@ final class ConsulService implements WholeAnswers {
                         answer -> ask.onEventLoop(monitor.settle(namespace)).thenApply(settled -> answer));
     }
 
-    /** Calls in the name of the caller, who may have said in Consul's way who he is. */
+    /** A channel for calls on behalf of the caller. A Consul token in the request is converted to a bearer token. */
     private Channel channel(ServiceRequestContext context, Params params, Context.CancellableContext calls) {
         String header = Objects.requireNonNullElse(context.request().headers().get("x-consul-token"), "");
         String token = header.isEmpty() ? params.text("token") : header;
@@ -153,7 +159,7 @@ final class ConsulService implements WholeAnswers {
         return ClientInterceptors.intercept(store.by(context), new Within(calls));
     }
 
-    /** Begins calls in a context, with which they end. */
+    /** Starts each call in a gRPC context, so that cancelling the context cancels the call. */
     private record Within(Context context) implements ClientInterceptor {
         @Override
         public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
@@ -172,7 +178,7 @@ final class ConsulService implements WholeAnswers {
             headers.contentType(answer.type());
         }
         if (context.method() == HttpMethod.GET || context.path().equals(PATH + "txn")) {
-            // Clients read all three, or fail.
+            // Clients fail if any of these three headers is missing.
             headers.set("x-consul-index", Long.toString(Math.max(1, answer.index())))
                     .set("x-consul-knownleader", "true")
                     .set("x-consul-lastcontact", "0");

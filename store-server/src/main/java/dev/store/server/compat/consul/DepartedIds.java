@@ -7,8 +7,9 @@ import com.google.common.hash.Hashing;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The service ids that hosts have lately deregistered at this member. Clients often deregister twice, or send one more check report
- * afterwards. Without this memory, such a request would reach the instance of another host that uses the same id. Thread-safe.
+ * Remembers the service ids that each host has recently deregistered through this member. Clients often deregister
+ * twice, or send one more check report afterwards. Without this cache, such a request would reach the instance of
+ * another host that uses the same id. Thread-safe.
  */
 final class DepartedIds {
     private static final int MOST = 10_000;

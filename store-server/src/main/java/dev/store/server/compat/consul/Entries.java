@@ -16,14 +16,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** The entries that a request selects, all at one revision. */
+/** The KV entries that a request selects, all read at one revision. */
 final class Entries {
-    /** As much as etcd's clients get in one answer. */
+    /** The same limit as for an etcd range response. */
     private static final long MAX_BYTES = dev.store.api.Limits.ETCD_RANGE_BYTES;
 
     private static final int PAGE_BYTES = dev.store.api.Limits.PAGE_BYTES;
 
-    /** What an entry takes as JSON beside its key and value. */
+    /** The JSON size of an entry without its key and value. */
     private static final int FRAME_BYTES = 150;
 
     private final Map<ByteString, Entry> found = new LinkedHashMap<>();
@@ -34,15 +34,15 @@ final class Entries {
     private Entries() {}
 
     /**
-     * Reads them for a {@link Waits.Query}.
+     * Reads the entries for a {@link Waits.Query}.
      *
-     * @param keysOnly leaves out values, and what stands behind keys
+     * @param keysOnly whether to omit the values
      */
     static CompletableFuture<Entries> read(Ask ask, ReadOptions read, KeySelector keys, boolean keysOnly) {
         Range range = Range.newBuilder()
                 .setKeys(keys)
                 .setKeysOnly(keysOnly)
-                // Little, until it is known whose turn it is.
+                // The first page is small, because a large response must first reserve memory from LargeBodies.
                 .setMaxBytes(LargeBodies.BYTES)
                 .build();
         return new Entries().page(ask, read, range);
@@ -81,7 +81,7 @@ final class Entries {
             }
             if (range.getMaxBytes() < PAGE_BYTES) {
                 LargeBodies.need(ask.context(), LargeBodies.BYTES);
-                // From the beginning: a continuation holds for pages of one size.
+                // Start again, because a continuation token is valid only for one page size.
                 return new Entries()
                         .page(
                                 ask,
@@ -90,7 +90,7 @@ final class Entries {
             }
             if (weight() > MAX_BYTES) {
                 throw new ConsulException(
-                        413, "result: more than " + MAX_BYTES + " bytes (expected: less; ask for a longer prefix)");
+                        413, "result: more than " + MAX_BYTES + " bytes (expected: less; use a longer prefix)");
             }
             return page(
                     ask,
@@ -121,7 +121,7 @@ final class Entries {
         return found.values();
     }
 
-    /** Leaves out all but one key. */
+    /** Discards all entries except the one with this key. */
     void keep(ByteString key) {
         found.keySet().removeIf(other -> !other.equals(key));
     }
@@ -131,7 +131,7 @@ final class Entries {
         return found.values().stream().mapToLong(Entry::modifyIndex).max().orElse(0);
     }
 
-    /** About as many bytes are to be written as JSON. */
+    /** The estimated size of the entries as JSON, in bytes. */
     long weight() {
         return bytes + (long) FRAME_BYTES * found.size();
     }
@@ -141,7 +141,7 @@ final class Entries {
         return revision;
     }
 
-    /** Revision of the last put among them; 0 if there are none. */
+    /** The highest mod revision of the entries; 0 if there are none. */
     long newest() {
         return newest;
     }

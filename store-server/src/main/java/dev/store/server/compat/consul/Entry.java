@@ -21,7 +21,10 @@ record Entry(
         long lockIndex,
         @Nullable String session,
         boolean heldWhenWritten) {
-    /** Precedes the lock index of a held key. Earlier versions parse it as the sign of the number, so they read the same index. */
+    /**
+     * Precedes the lock index of a held key. Earlier versions parse it as the sign of the number, so they read the same
+     * index.
+     */
     private static final String HELD = "+";
 
     Entry(KeyValue entry) {
@@ -33,7 +36,8 @@ record Entry(
         if (OwnKeys.isHolder(companion.getKey())) {
             return new Entry(entry, flags, lockIndex, companion.getValue().toStringUtf8(), heldWhenWritten);
         }
-        // An older one was left behind when the key was deleted through another interface.
+        // A companion key that is older than its key was left behind when the key was deleted through another
+        // interface.
         if (!OwnKeys.isMeta(companion.getKey()) || companion.getModRevision() < entry.getCreateRevision()) {
             return this;
         }
@@ -53,11 +57,12 @@ record Entry(
     }
 
     /**
-     * Consul's {@code ModifyIndex}, which must rise when the holder's session ends.
+     * Consul's {@code ModifyIndex}, which must rise when the holder's session is invalidated.
      *
-     * <p>The end of a session deletes only the companion key that names the holder, so the key keeps its revision m. Its index is then
-     * m + 1. No other version of the key has that index: the session ended at revision m + 1 or later, so the next write has at least
-     * m + 2. Every member computes the same index, in the same revision in which the session ends.
+     * <p>Invalidating a session deletes only the companion key that names the holder, so the key keeps its revision m.
+     * Its index is then m + 1. No other version of the key has that index: the session was invalidated at revision m +
+     * 1 or later, so the next write has at least m + 2. Every member computes the same index, in the same revision in
+     * which the session is invalidated.
      */
     long modifyIndex() {
         return entry.getModRevision() + (heldWhenWritten && session == null ? 1 : 0);

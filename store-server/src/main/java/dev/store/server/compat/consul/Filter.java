@@ -8,7 +8,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
 
-/** What {@code ?filter=} demands of the objects of a response, such as {@code Service.Meta.zone == "a" and "web" in Service.Tags}. */
+/**
+ * A {@code ?filter=} expression, such as {@code Service.Meta.zone == "a" and "web" in Service.Tags}, as a predicate on
+ * the objects of a response.
+ */
 final class Filter implements Predicate<JsonNode> {
     private static final Set<String> TRUE = Set.of("1", "t", "T", "true", "TRUE", "True");
     private static final Set<String> FALSE = Set.of("0", "f", "F", "false", "FALSE", "False");
@@ -19,7 +22,7 @@ final class Filter implements Predicate<JsonNode> {
         this.test = test;
     }
 
-    /** The filter of a request for objects of a type; one that accepts everything if the request has none. */
+    /** Parses the request's filter for objects of a type. Without a filter, every object matches. */
     static Filter of(Ask ask, FilterType type) {
         String text = ask.params().text("filter");
         return text.isBlank() ? new Filter(object -> true) : new FilterParser(text, type).parse();
@@ -118,7 +121,11 @@ final class Filter implements Predicate<JsonNode> {
             };
         }
 
-        /** @param absent the result of the operator, before negation, if a map lacks the selected key */
+        /**
+         * Applies an operator to the selected value.
+         *
+         * @param absent the result of the operator, before negation, if a map lacks the selected key
+         */
         private Predicate<JsonNode> match(Predicate<JsonNode> operator, boolean absent, boolean negated) {
             Predicate<JsonNode> test = negated ? operator.negate() : operator;
             for (int depth = path.size() - 1; depth >= 0; depth--) {

@@ -10,14 +10,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads filters: {@code ==}, {@code !=}, {@code in}, {@code contains}, {@code matches} and {@code is empty}, each also with
- * {@code not}, joined by {@code and}, {@code or}, {@code not} and parentheses.
+ * Parses Consul's filter expressions. The operators are {@code ==}, {@code !=}, {@code in}, {@code contains},
+ * {@code matches} and {@code is empty}, with their negations. They can be combined with {@code and}, {@code or},
+ * {@code not} and parentheses.
  */
 final class FilterParser {
     private static final int MAX_CHARACTERS = 4_096;
     private static final int MAX_DEPTH = 32;
 
-    /** A quoted text, a word, which may be a selector, or a sign. */
+    /** A quoted string, a word (which may be a selector), or punctuation. */
     private static final Pattern TOKEN =
             Pattern.compile("\\s*(?:(\"(?:[^\"\\\\]|\\\\.)*+\"|`[^`]*+`)|([A-Za-z0-9_./:-]++)|(==|!=|[()\\[\\]]))");
 
@@ -41,7 +42,7 @@ final class FilterParser {
         this.text = text;
     }
 
-    /** Fails if the text is no filter. */
+    /** Fails if the text is not a valid filter. */
     Filter parse() {
         if (text.length() > MAX_CHARACTERS) {
             throw wrong("at most " + MAX_CHARACTERS + " characters");
@@ -50,7 +51,7 @@ final class FilterParser {
         int from = 0;
         while (from < text.length() && !text.substring(from).isBlank()) {
             if (!matcher.find(from) || matcher.start() != from) {
-                throw wrong("quoted texts, selectors and operators");
+                throw wrong("quoted strings, selectors and operators");
             }
             String quoted = matcher.group(1);
             tokens.add(
@@ -73,7 +74,7 @@ final class FilterParser {
                 : ESCAPE.matcher(inner).replaceAll(found -> Matcher.quoteReplacement(unescaped(found.group(1))));
     }
 
-    /** What follows a backslash in a Go string. */
+    /** Decodes the part of a Go escape sequence after the backslash. */
     private static String unescaped(String escape) {
         if (escape.length() > 2) {
             return Character.toString(Integer.parseInt(escape.substring(1), 16));

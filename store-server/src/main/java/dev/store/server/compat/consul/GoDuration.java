@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Durations as Go writes them: {@code 1m30s}, {@code 120000ms}, {@code 1.5h}. */
+/** Parses and formats durations in Go's syntax: {@code 1m30s}, {@code 120000ms}, {@code 1.5h}. */
 final class GoDuration {
     private static final int MAX_CHARACTERS = 64;
     private static final Pattern PART = Pattern.compile("([0-9]+(?:\\.[0-9]*)?|\\.[0-9]+)(ns|us|µs|μs|ms|s|m|h)");
@@ -14,7 +14,7 @@ final class GoDuration {
 
     private GoDuration() {}
 
-    /** The duration; null if the text is none, or a negative one. */
+    /** Parses a duration; null if the text is invalid or negative. */
     static @Nullable Duration parse(String text) {
         if (text.equals("0")) {
             return Duration.ZERO;
@@ -48,7 +48,7 @@ final class GoDuration {
         };
     }
 
-    /** As Go prints it, for what has whole milliseconds. */
+    /** Formats a duration as Go does, truncated to whole milliseconds. */
     static String format(Duration duration) {
         long millis = duration.toMillis();
         if (millis > 0 && millis < 1_000) {

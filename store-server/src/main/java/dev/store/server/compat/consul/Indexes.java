@@ -5,14 +5,20 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Which index keys of a prefix were told to have. A put shows in the entries themselves; a deletion leaves fewer of them, and
- * what is remembered here tells that from nothing having changed. Forgotten ones are told by their entries alone.
+ * Computes the {@code X-Consul-Index} of a key or prefix, and remembers the last one in an LRU cache.
+ *
+ * <p>A put shows in the revisions of the entries. A deletion only leaves fewer entries, and the remembered count
+ * distinguishes it from no change. For a prefix that is not in the cache, the index is computed from the entries alone.
  */
 final class Indexes {
     private static final int MOST = 10_000;
     private static final int MAX_PREFIX_BYTES = 256;
 
-    /** @param selected a prefix, or a single key */
+    /**
+     * The keys that a query selects.
+     *
+     * @param selected a prefix, or a single key
+     */
     record Selected(String namespace, ByteString selected, boolean all) {}
 
     private record Told(long index, long newest, int count) {}
@@ -27,15 +33,15 @@ final class Indexes {
     };
 
     /**
-     * What was read.
+     * A summary of one read.
      *
-     * @param revision the one that was read
-     * @param newest that of the last put among the entries; 0 if there are none
-     * @param count falls when something goes
+     * @param revision the revision of the read
+     * @param newest the highest mod revision of the entries; 0 if there are none
+     * @param count falls when an entry is deleted or a lock is released
      */
     record Seen(long revision, long newest, int count) {
         static Seen of(Entries entries) {
-            // A key that is held no more is a change too.
+            // The release of a lock is a change too.
             long held = entries.all().stream()
                     .filter(entry -> entry.session() != null)
                     .count();
@@ -44,9 +50,9 @@ final class Indexes {
     }
 
     /**
-     * The index of what was read.
+     * The index for a read.
      *
-     * @param known the answer has no lower one, unless the cluster has not come so far
+     * @param known the lower bound of the result; ignored if the cluster has not reached that revision
      */
     synchronized long of(Selected selected, Seen seen, long known) {
         Told before = told.get(selected);
@@ -58,7 +64,7 @@ final class Indexes {
         } else {
             index = seen.revision;
         }
-        // Where nothing is, something may come from here on.
+        // An empty result gets the current revision as its index, so that a blocking query waits for the first put.
         long result = Math.max(index == 0 ? seen.revision : index, known <= seen.revision ? known : 0);
         if (selected.selected.size() <= MAX_PREFIX_BYTES) {
             told.put(selected, new Told(result, seen.newest, seen.count));

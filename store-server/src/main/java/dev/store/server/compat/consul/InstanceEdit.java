@@ -20,8 +20,9 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * A change to one instance or node record. Consul changes services, checks and maintenance separately, while the registry writes an
- * instance as a whole. An edit therefore starts from the present instance, and its request fails if that has changed meanwhile.
+ * A change to one instance or node record, with optimistic concurrency. Consul changes services, checks and maintenance
+ * mode separately, while the registry writes an instance as a whole. An edit therefore starts from the current
+ * instance, and its request fails if the instance has changed meanwhile.
  */
 final class InstanceEdit {
     private static final int OLD_WEIGHT_MAX = 10_000;
@@ -108,7 +109,10 @@ final class InstanceEdit {
                         .build());
     }
 
-    /** Removes the checks with the given ids. Maintenance mode is a check in Consul, so its id ends it. */
+    /**
+     * Removes the checks with the given ids. Consul shows maintenance mode as a check, so removing that check turns it
+     * off.
+     */
     void removeChecks(Predicate<String> ids) {
         checks.keySet().removeIf(name -> ids.test(StoredFields.checkId(name)));
         results.keySet().retainAll(checks.keySet());
@@ -130,12 +134,16 @@ final class InstanceEdit {
         instance.setAddress(address);
     }
 
-    /** Changes each check, in order to complete it. */
+    /** Applies a function to each check. */
     void replaceChecks(UnaryOperator<Check> change) {
         checks.replaceAll((name, check) -> change.apply(check));
     }
 
-    /** @param upgraded whether all members support options of single checks */
+    /**
+     * Builds the registration request.
+     *
+     * @param upgraded whether all members support per-check options
+     */
     RegisterRequest request(String namespace, boolean upgraded) {
         Instance.Builder whole = instance.clone().addAllChecks(checks.values());
         if (!upgraded) {

@@ -21,7 +21,10 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.StreamSupport;
 
-/** JSON as Go programs read it: names of fields in any case, {@code null} for whatever is not said. */
+/**
+ * Reads and writes JSON with the conventions of Go: field names are case-insensitive, and {@code null} means that a
+ * field is absent.
+ */
 final class Json {
     private static final int MAX_DEPTH = 32;
     private static final int SHOWN_CHARACTERS = 100;
@@ -42,28 +45,31 @@ final class Json {
         return MAPPER.createArrayNode();
     }
 
-    /** A list of texts. */
+    /** An array of strings. */
     static ArrayNode array(Iterable<String> texts) {
         ArrayNode array = array();
         texts.forEach(array::add);
         return array;
     }
 
-    /** A list that is only to be written: each element is made when it is its turn, as a tree takes several times its text. */
+    /**
+     * A write-only array whose elements are built one at a time during serialization, because a tree needs several
+     * times the memory of its text.
+     */
     static <T> JsonNode each(Iterable<T> elements, Function<T, JsonNode> form) {
         Iterable<JsonNode> lazy = () ->
                 StreamSupport.stream(elements.spliterator(), false).map(form).iterator();
         return new POJONode(lazy);
     }
 
-    /** An object of texts. */
+    /** An object with string values. */
     static ObjectNode object(Map<String, String> texts) {
         ObjectNode object = object();
         texts.forEach(object::put);
         return object;
     }
 
-    /** The object in the body of a request; one with nothing in it if there is no body. */
+    /** Parses a request body as an object. An empty body gives an empty object. */
     static JsonNode read(HttpData body) {
         JsonNode read = any(body);
         if (read.isMissingNode()) {
@@ -75,7 +81,7 @@ final class Json {
         return read;
     }
 
-    /** The list in the body of a request; fails if there is no body. */
+    /** Parses a request body as an array; fails if the body is empty. */
     static JsonNode readList(HttpData body) {
         JsonNode read = any(body);
         if (!read.isArray() && (body.isEmpty() || !read.isMissingNode())) {
@@ -84,7 +90,7 @@ final class Json {
         return read;
     }
 
-    /** What is in the body of a request; a missing node if that is nothing, or null. */
+    /** Parses a request body; a missing node if it is empty or {@code null}. */
     private static JsonNode any(HttpData body) {
         try {
             JsonNode read = MAPPER.readTree(body.array());
@@ -102,11 +108,11 @@ final class Json {
                     ? MAPPER.writerWithDefaultPrettyPrinter().writeValueAsBytes(node)
                     : MAPPER.writeValueAsBytes(node);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("an answer cannot be written as JSON", e);
+            throw new IllegalStateException("cannot write the response as JSON", e);
         }
     }
 
-    /** A field by its name in any case, with or without underscores; a missing node if it is not there or null. */
+    /** Finds a field by name, ignoring case and underscores; a missing node if it is absent or null. */
     static JsonNode field(JsonNode object, String name) {
         JsonNode exact = object.path(name);
         if (!exact.isMissingNode()) {
@@ -120,7 +126,7 @@ final class Json {
         return MissingNode.getInstance();
     }
 
-    /** A text; empty if it is not said. */
+    /** A string field; empty if it is missing. */
     static String text(JsonNode object, String name) {
         JsonNode value = field(object, name);
         if (!value.isMissingNode() && !value.isTextual()) {
@@ -160,8 +166,8 @@ final class Json {
     }
 
     /**
-     * Fails if an object has a field that the route does not implement. A field with an empty value asks for nothing, so it passes:
-     * clients of newer Consul versions send many of those.
+     * Fails if an object has a field that the route does not implement. A field with a zero value requests nothing, so
+     * it is accepted: clients of newer Consul versions send many of those.
      */
     static void requireKnown(JsonNode object, Set<String> known) {
         for (Map.Entry<String, JsonNode> field : object.properties()) {
@@ -173,7 +179,7 @@ final class Json {
         }
     }
 
-    /** Whether a value is Go's zero value, or an object of nothing else. */
+    /** Whether a value is Go's zero value, or an object that has only zero values. */
     static boolean isZero(JsonNode value) {
         if (value.isObject()) {
             return value.properties().stream().allMatch(field -> isZero(field.getValue()));
@@ -186,7 +192,7 @@ final class Json {
         };
     }
 
-    /** A whole number; 0 if it is not said. */
+    /** An integer field; 0 if it is missing. */
     static int number(JsonNode object, String name) {
         JsonNode value = field(object, name);
         if (!value.isMissingNode() && !(value.isIntegralNumber() && value.canConvertToInt())) {
@@ -195,7 +201,7 @@ final class Json {
         return value.asInt(0);
     }
 
-    /** An object; one with nothing in it if it is not said. */
+    /** An object field; an empty object if it is missing. */
     static JsonNode part(JsonNode object, String name) {
         JsonNode value = field(object, name);
         if (value.isMissingNode()) {
@@ -207,7 +213,7 @@ final class Json {
         return value;
     }
 
-    /** A list; an empty one if it is not said. */
+    /** An array field; an empty array if it is missing. */
     static JsonNode list(JsonNode object, String name) {
         JsonNode value = field(object, name);
         if (value.isMissingNode()) {
@@ -219,7 +225,7 @@ final class Json {
         return value;
     }
 
-    /** An object of texts. */
+    /** An object field with string values, as a map. */
     static Map<String, String> texts(JsonNode object, String name) {
         Map<String, String> texts = new LinkedHashMap<>();
         for (Map.Entry<String, JsonNode> entry : part(object, name).properties()) {
@@ -238,7 +244,7 @@ final class Json {
                 "Request decode failed: " + name + ": " + safe(value.toString()) + " (expected: " + expected + ")");
     }
 
-    /** What a caller has sent, shortened and without what moves a cursor. */
+    /** Quotes client input for an error message: truncated, and with control characters replaced. */
     static String shown(String text) {
         return "\"" + safe(text) + "\"";
     }

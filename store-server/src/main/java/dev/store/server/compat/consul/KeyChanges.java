@@ -21,7 +21,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Waits for the first change of some keys after an index. */
+/** The watch behind a blocking query on keys or sessions: waits for the first change after an index. */
 final class KeyChanges implements StreamObserver<WatchResponse> {
     private final Ask ask;
     private final KeySelector keys;
@@ -66,13 +66,13 @@ final class KeyChanges implements StreamObserver<WatchResponse> {
                                 .setKeys(keys)
                                 .setStartRevision(from))
                         .build());
-        var unused = changed.whenComplete((revision, failure) -> call.cancel("has been answered", null));
+        var unused = changed.whenComplete((revision, failure) -> call.cancel("the blocking query has finished", null));
     }
 
     @Override
     public void onNext(WatchResponse response) {
         for (Event event : response.getEventsList()) {
-            // When a delay ends, nothing that anybody sees has changed.
+            // A change of a delay key is not visible to clients.
             if (!OwnKeys.isDelay(event.getEntry().getKey())
                     && sessions == event.getEntry().getKey().startsWith(OwnKeys.SESSIONS)) {
                 changed.complete(event.getEntry().getModRevision());
@@ -101,8 +101,8 @@ final class KeyChanges implements StreamObserver<WatchResponse> {
     }
 
     /**
-     * The index is older than the history. What was put since is seen from the entries; what was deleted since can only have been
-     * missed by one who has not asked for as long as history is kept.
+     * Handles an index that is older than the compaction revision. Later puts show in the mod revisions of the entries.
+     * A later deletion can be missed, but only by a client that has not polled for as long as history is retained.
      */
     private void goOnAfter(long compacted) {
         RangeRequest since = RangeRequest.newBuilder()

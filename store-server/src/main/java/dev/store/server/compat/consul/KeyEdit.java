@@ -22,11 +22,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Runs operations on keys atomically. It reads what they depend on, evaluates them, and writes the result if nothing has changed in
- * the meantime; otherwise it starts again.
+ * Runs KV operations atomically, with optimistic concurrency. It reads the state that they depend on, evaluates them,
+ * and writes the result if nothing has changed in the meantime; otherwise it retries.
  *
- * <p>A put must keep the key's lock, so it depends on stored state even if the caller may only write. For such a caller the state is
- * read from this member directly, and none of it is returned.
+ * <p>A put must keep the key's lock, so it depends on stored state even if the caller may only write. For such a caller
+ * the state is read from this member directly, and none of it is returned.
  */
 final class KeyEdit {
     private static final int TRIES = 20;
@@ -43,20 +43,20 @@ final class KeyEdit {
     private final Mode mode;
     private final boolean writeOnly;
 
-    /** What the caller needs. */
+    /** Selects what is written and what is returned. */
     enum Mode {
-        /** The writes, and the entries as results. */
+        /** Writes, and returns the entries as results. */
         TRANSACTION,
-        /** Only the errors. Nothing is written. */
+        /** Writes nothing, and returns only the errors. */
         DRY_RUN,
-        /** One write, and whether it succeeded. */
+        /** Makes one write, and returns whether it succeeded. */
         SINGLE_WRITE
     }
 
     /**
-     * The outcome, by the position of the operation. If there is an error, nothing was changed.
+     * The outcome of each operation, by position. If there is an error, nothing was changed.
      *
-     * @param results the entries that each operation shows
+     * @param results the entries that each operation returns
      */
     record Done(Map<Integer, List<ObjectNode>> results, Map<Integer, String> errors) {
         static final Done NOTHING = new Done(Map.of(), Map.of());
@@ -151,7 +151,7 @@ final class KeyEdit {
         }
         return deleteTrees(work.deletedTrees(), stored.states().keySet(), txn)
                 .thenCompose(added -> commit(txn))
-                // A session that has ended since the read has no lease. The next attempt reports it as invalid.
+                // A session that was invalidated after the read has no lease. The next attempt reports it as invalid.
                 .exceptionallyCompose(failure -> Renewal.isUnknownLease(failure)
                         ? CompletableFuture.completedFuture(TxnResponse.getDefaultInstance())
                         : CompletableFuture.failedFuture(failure))
@@ -168,7 +168,7 @@ final class KeyEdit {
                 KeyReads.trees(ops, response.getResult().getResultsList().iterator())));
     }
 
-    /** A write without permission is sent even if it changes nothing, so that access control refuses it. */
+    /** A write without permission is sent even if it changes nothing, so that the authorizer denies it. */
     private boolean isForbiddenWrite(ByteString key) {
         return !permissions.mayWrite(OwnKeys.only(key))
                 && ops.stream().anyMatch(op -> op.verb().writes() && op.key().equals(key));

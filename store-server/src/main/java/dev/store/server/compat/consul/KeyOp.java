@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation on keys, as in Consul's transactions.
+ * One KV operation of a Consul transaction.
  *
- * @param position its place in the transaction, from 0
+ * @param position its position in the transaction, from 0
  * @param index the {@code ModifyIndex} that the key is compared with
  * @param session the session that acquires, releases or must hold the key
  */

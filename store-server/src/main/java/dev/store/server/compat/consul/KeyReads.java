@@ -25,9 +25,9 @@ import java.util.stream.Stream;
 /**
  * The stored state that a transaction depends on, read at one revision.
  *
- * @param states each key that an operation names
+ * @param states the state of each key that an operation names
  * @param trees the keys of each {@code get-tree}, by the position of the operation
- * @param sessions the keys of the sessions that want to lock
+ * @param sessions the keys of the sessions that try to acquire a lock
  */
 record KeyReads(
         Map<ByteString, KeyState> states, Map<Integer, List<KeyValue>> trees, Map<ByteString, KeyValue> sessions) {

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** {@code /v1/kv/} and {@code /v1/txn}: the keys of a namespace. */
+/** The routes {@code /v1/kv/} and {@code /v1/txn}, which read and write the keys of a namespace. */
 final class KeyRoutes {
-    /** As with Consul. */
+    /** The same limit as in Consul. */
     private static final int MAX_VALUE_BYTES = 512 << 10;
 
     private final Indexes indexes = new Indexes();
@@ -70,7 +70,7 @@ final class KeyRoutes {
 
     private static Answer told(Ask ask, ByteString key, Entries entries) {
         boolean names = ask.params().has("keys");
-        // Consul has no prefix that is not there, but for this one.
+        // As in Consul, an empty result is 404, except when all keys are listed.
         if (entries.all().isEmpty() && !(names && key.isEmpty())) {
             return Answer.empty(404);
         }
@@ -86,7 +86,7 @@ final class KeyRoutes {
         return Answer.json(entries.weight(), () -> Json.each(entries.all(), entry -> entry.json(true)));
     }
 
-    /** Names up to the first separator after the prefix, each once. */
+    /** The distinct key names, each cut after the first separator that follows the prefix. */
     private static ArrayNode names(ByteString prefix, String separator, Entries entries) {
         int from = prefix.toStringUtf8().length();
         Set<String> names = new LinkedHashSet<>();

@@ -24,7 +24,11 @@ final class KeyState {
     private boolean hasLockDelay;
     private boolean changed;
 
-    /** @param entries the key and its companion keys, as far as they exist */
+    /**
+     * Starts from the stored state.
+     *
+     * @param entries the key and those of its companion keys that exist
+     */
     KeyState(ByteString key, List<KeyValue> entries) {
         this.key = key;
         stored = find(entries, key);
@@ -138,12 +142,12 @@ final class KeyState {
         }
     }
 
-    /** Requires that the holder is unchanged, which is all that a plain put depends on. */
+    /** Requires that the holder is unchanged. A plain put depends on nothing else. */
     void guardHolder(Txn.Builder txn) {
         txn.addCompares(KeyWrites.unchanged(OwnKeys.holder(key), holder));
     }
 
-    /** Adds the operations that store the present state. */
+    /** Adds the operations that store the current state. */
     void write(Txn.Builder txn) {
         Entry now = entry;
         if (now == null) {

@@ -15,7 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** One request to {@code /v1/txn}: operations that either all take effect, or none does. */
+/** One request to {@code /v1/txn}, whose operations take effect atomically. */
 final class KeyTxn {
     private final Ask ask;
     private final List<KeyOp> ops = new ArrayList<>();

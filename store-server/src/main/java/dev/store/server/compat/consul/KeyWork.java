@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Evaluates operations on keys in order, each on the state that the earlier ones leave. It writes nothing. */
+/** Evaluates KV operations in order, each on the state that the earlier ones leave. It writes nothing. */
 final class KeyWork {
     private static final String MISSING_SESSION = "missing session";
     private static final String INVALID_SESSION = "invalid session ";
@@ -28,8 +28,10 @@ final class KeyWork {
     private final Map<Integer, Function<List<KeyValue>, List<ObjectNode>>> results = new HashMap<>();
 
     /**
+     * Starts an evaluation.
+     *
      * @param states the state of each key that an operation names
-     * @param sessions the keys of the sessions that want to lock
+     * @param sessions the keys of the sessions that try to acquire a lock
      */
     KeyWork(Map<ByteString, KeyState> states, Map<ByteString, KeyValue> sessions) {
         this.states = states;

@@ -60,14 +60,18 @@ final class KeyWrites {
         return equal(keys).setExists(exists).build();
     }
 
-    /** @param read the key as it was read; null if it did not exist */
+    /**
+     * A compare that holds if the key has not changed since it was read.
+     *
+     * @param read the key as it was read; null if it did not exist
+     */
     static Compare unchanged(ByteString key, @Nullable KeyValue read) {
         return equal(OwnKeys.only(key))
                 .setModRevision(read == null ? 0 : read.getModRevision())
                 .build();
     }
 
-    /** Puts a key without a lease, unless it is stored exactly so. */
+    /** Puts a key without a lease, unless it already has this value and no lease. */
     static TxnOp putIfDifferent(ByteString key, ByteString value) {
         return TxnOp.newBuilder()
                 .setTxn(Txn.newBuilder()

@@ -40,7 +40,7 @@ final class LocalMember {
             .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
             .build();
 
-    /** A lock delay below this is over before the client can send its next request to Consul. */
+    /** A shorter lock delay is over before a client can send its next request to Consul. */
     private static final Duration IMMEDIATE = Duration.ofMillis(20);
 
     private final Core core;
@@ -83,8 +83,9 @@ final class LocalMember {
     }
 
     /**
-     * The revision after which a blocking query of one key must watch. If the key still has the client's index, the client has seen
-     * all of the history, including the end of a session at a later revision (see {@link Entry#modifyIndex}).
+     * The revision after which a blocking query of one key must watch. If the key still has the client's index, the
+     * client has seen all of the history, including the invalidation of a session at a later revision (see
+     * {@link Entry#modifyIndex}).
      */
     CompletableFuture<Long> seenRevision(Ask ask, ByteString key, long index) {
         Scope scope = Scope.user(Backend.namespace(ask));
@@ -109,8 +110,8 @@ final class LocalMember {
     }
 
     /**
-     * Ends a lock delay that is shorter than the shortest lease by revoking its lease. If that fails, the lease expires by itself. The
-     * future waits only for a delay that is too short for a client to notice.
+     * Revokes the lease of a lock delay that is shorter than the minimum lease TTL, once the delay has passed. If that
+     * fails, the lease expires by itself. The future waits only for a delay that is too short for a client to notice.
      */
     CompletableFuture<Void> endShortDelay(String namespace, long lease, Duration delay) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -158,7 +159,7 @@ final class LocalMember {
                         "num_peers", Long.toString(peers)));
     }
 
-    /** Whether a caller may see the state of the cluster, which takes any grant. */
+    /** Whether a caller may see the state of the cluster. Any grant is enough. */
     static boolean maySeeCluster(Permissions permissions) {
         return permissions.enforced().equals(Rights.ALL)
                 || !permissions.enforced().grants().isEmpty();

@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Judges sessions by the checks in this member's view. It reads each node once. Node names and check ids are case-insensitive. */
+/**
+ * Decides whether the health checks of a session allow it to exist, from this member's view. It reads each node once.
+ * Node names and check ids are case-insensitive.
+ */
 final class NodeHealth {
     private final KnownServices services;
     private final String namespace;
@@ -24,7 +27,7 @@ final class NodeHealth {
         this.visibleServices = visibleServices;
     }
 
-    /** Why a session cannot exist, in Consul's words; empty if its checks allow it. */
+    /** Consul's error text if a check of the session is missing or critical; otherwise empty. */
     Optional<String> problem(SessionRecord session) {
         if (session.checks().endsWithNode() && !isRegistered(session.node())) {
             return Optional.of("Missing node registration");

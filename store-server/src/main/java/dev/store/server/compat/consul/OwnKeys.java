@@ -8,11 +8,11 @@ import dev.store.raft.access.ConsulKeys;
 import java.util.stream.Stream;
 
 /**
- * The companion keys that hold a key's flags and lock state. They sort right after the key, so that one range or watch covers them
- * all. A permission on the key applies to them, see {@link ConsulKeys}.
+ * Names the companion keys that hold a key's flags and lock state. They sort right after the key, so that one range or
+ * watch covers them all. A permission on the key also applies to them; see {@link ConsulKeys}.
  */
 final class OwnKeys {
-    /** Where sessions are told of. */
+    /** The prefix of the keys that describe sessions. */
     static final ByteString SESSIONS = ConsulKeys.SESSIONS;
 
     private static final ByteString MARK = ConsulKeys.MARK;
@@ -23,17 +23,17 @@ final class OwnKeys {
 
     private OwnKeys() {}
 
-    /** Flags, and how often the key was locked. */
+    /** The companion key with the flags and the lock index. */
     static ByteString meta(ByteString key) {
         return key.concat(META);
     }
 
-    /** The session that holds the key; ends with it. */
+    /** The companion key that names the session that holds the key. It is attached to the session's lease. */
     static ByteString holder(ByteString key) {
         return key.concat(HOLDER);
     }
 
-    /** Keeps others from the key until some time after its holder has ended. */
+    /** The companion key that enforces the lock delay: no session can acquire the key until it expires. */
     static ByteString delay(ByteString key) {
         return key.concat(DELAY);
     }
@@ -50,12 +50,12 @@ final class OwnKeys {
         return key.endsWith(DELAY);
     }
 
-    /** The key that one of these stands behind. */
+    /** The key to which a companion key belongs. */
     static ByteString of(ByteString own) {
         return own.substring(0, own.size() - (isMeta(own) ? META : isHolder(own) ? HOLDER : DELAY).size());
     }
 
-    /** Whether callers never see a key. */
+    /** Whether a key is internal, and hidden from Consul clients. */
     static boolean isHidden(ByteString key) {
         return key.startsWith(SESSIONS) || isMeta(key) || isHolder(key) || isDelay(key);
     }
@@ -76,12 +76,12 @@ final class OwnKeys {
         }
     }
 
-    /** A key with all that stands behind it. */
+    /** Selects a key and its companion keys. */
     static KeySelector withKey(ByteString key) {
         return span(key, key.concat(END));
     }
 
-    /** What stands behind a key. */
+    /** Selects only the companion keys of a key. */
     static KeySelector behind(ByteString key) {
         return span(key.concat(MARK), key.concat(END));
     }

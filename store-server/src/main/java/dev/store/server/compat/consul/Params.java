@@ -8,11 +8,15 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The parameters of a request; those without a value, such as {@code ?recurse}, are flags. */
+/** The query parameters of a request. A parameter without a value, such as {@code ?recurse}, is a flag. */
 final class Params {
     private final Map<String, List<String>> values = new HashMap<>();
 
-    /** @param query what follows the question mark; null if there is none */
+    /**
+     * Parses a query string.
+     *
+     * @param query the part of the URL after the question mark; null if there is none
+     */
     Params(@Nullable String query) {
         if (query == null || query.isEmpty()) {
             return;
@@ -25,7 +29,7 @@ final class Params {
         }
     }
 
-    /** Whether a parameter is there, whatever it says. */
+    /** Whether a parameter is present, with any value. */
     boolean has(String name) {
         return values.containsKey(name);
     }
@@ -39,7 +43,7 @@ final class Params {
         return values.getOrDefault(name, List.of());
     }
 
-    /** Whether something is wanted: {@code ?passing}, {@code ?passing=1}, but not {@code ?passing=false}. */
+    /** A boolean parameter: true for {@code ?passing} and {@code ?passing=1}, false for {@code ?passing=false}. */
     boolean isTrue(String name) {
         return has(name)
                 && switch (text(name)) {
@@ -49,7 +53,7 @@ final class Params {
                 };
     }
 
-    /** A number without sign; null if the parameter is not there. One without a value is wrong: it was meant to say something. */
+    /** An unsigned integer; null if the parameter is absent. An empty value is an error. */
     @Nullable
     Long unsigned(String name) {
         if (!has(name)) {
@@ -59,25 +63,25 @@ final class Params {
         try {
             return Long.parseUnsignedLong(text);
         } catch (NumberFormatException e) {
-            throw ConsulException.badRequest("Invalid " + name + ": " + Json.shown(text) + " is no number");
+            throw ConsulException.badRequest("Invalid " + name + ": " + Json.shown(text) + " is not a number");
         }
     }
 
-    /** The index that a caller has seen; 0 for one who does not wait. */
+    /** The index of a blocking query; 0 if the query does not block. */
     long index() {
         String text = text("index");
         if (text.isEmpty()) {
             return 0;
         }
         try {
-            // Spring says -1 for none.
+            // Spring Cloud Consul sends -1 for "no index".
             return Math.max(0, Long.parseLong(text));
         } catch (NumberFormatException e) {
             throw ConsulException.badRequest("Invalid index");
         }
     }
 
-    /** A duration as Go writes it; null if there is none. */
+    /** A duration in Go's syntax; null if the parameter is absent or empty. */
     @Nullable
     Duration duration(String name) {
         String text = text(name);

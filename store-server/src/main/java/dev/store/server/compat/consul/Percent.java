@@ -5,11 +5,11 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
-/** Percent signs with two digits, as parts of addresses have them for bytes. */
+/** Decodes percent-encoded paths and query strings. */
 final class Percent {
     private Percent() {}
 
-    /** The bytes that a part of a path stands for. They must be UTF-8, because responses carry names in JSON strings. */
+    /** Decodes a part of a path. The bytes must be UTF-8, because responses carry names in JSON strings. */
     static ByteString path(String part) {
         // The HTTP decoder turns each byte that the client did not escape into one character.
         boolean asSent = part.chars().allMatch(character -> character <= 0xff);
@@ -20,7 +20,7 @@ final class Percent {
         return bytes;
     }
 
-    /** The text that a part of a query stands for, in which a plus is a blank. */
+    /** Decodes a part of a query string, where a plus sign is a space. */
     static String text(String part) {
         return bytes(part, StandardCharsets.UTF_8, true).toStringUtf8();
     }

@@ -50,7 +50,7 @@ record Permissions(Caller caller, Rights granted, Rights enforced) {
         return enforced.allows(Demand.read(AccessKind.ACCESS_KIND_KEYS, namespace(), NameSpan.of(keys)));
     }
 
-    /** Whether an action on a service would pass. */
+    /** Whether an action on a service would be allowed. */
     boolean allows(AccessAction action, String service) {
         return enforced.allows(
                 new Demand(List.of(action), AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameSpan.of(service)));

@@ -15,9 +15,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the instance that a caller means when it names only the id of a service or check, as Consul's clients do. It is the newest one
- * on the caller's host, or else the only one that an agent could have. Instances of services on which the caller has no permission are
- * ignored, so a foreign id looks like an unknown one.
+ * Finds the instance that a caller means when it names only the id of a service or check, as Consul's clients do. That
+ * is the newest instance with the id on the caller's host. If the host has none, it is the only instance with the id
+ * that was not registered in the catalog. Instances of services on which the caller has no permission are ignored, so a
+ * foreign id looks like an unknown one.
  *
  * @param services this member's view, which has reached the revision of a linearizable read
  * @param host the caller's address, which is the name of its node

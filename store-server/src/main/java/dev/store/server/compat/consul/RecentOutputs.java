@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The outputs that checks last reported to this member. While the status stays the same, the registry replicates a new output only now
- * and then. Consul's agent does that too, but shows the newest one on its own routes, and so does this member. Thread-safe.
+ * Caches the outputs that checks last reported to this member. While the status stays the same, the registry replicates
+ * a new output only periodically. Consul's agent does that too, but shows the newest output on its own routes, and so
+ * does this member. Thread-safe.
  */
 final class RecentOutputs {
     private static final int MOST = 1_000;
@@ -20,13 +21,21 @@ final class RecentOutputs {
     /** Names a check as Consul does, so that the output stays when its service moves to another address. */
     private record Key(String namespace, String node, String service, String check) {}
 
-    /** @param stored the result that was stored when the output was reported; any other result supersedes the output */
+    /**
+     * A cached output.
+     *
+     * @param stored the result that was stored when the output was reported; any other result supersedes the output
+     */
     private record Output(CheckState stored, String text) {}
 
     private final Cache<Key, Output> outputs =
             CacheBuilder.newBuilder().maximumSize(MOST).build();
 
-    /** @param before the owner of the check as it was before the report */
+    /**
+     * Records a reported output.
+     *
+     * @param before the owner of the check as it was before the report
+     */
     void reported(String namespace, InstanceState before, String check, String output) {
         stored(before, check)
                 .ifPresent(stored -> outputs.put(key(namespace, before, check), new Output(stored, output)));
@@ -52,7 +61,7 @@ final class RecentOutputs {
         return new Key(namespace, Instances.host(instance), instance.getService() + "/" + instance.getId(), check);
     }
 
-    /** Without its revision, because a registration may write the same result again. */
+    /** The stored result of a check without its revision, because a registration may write the same result again. */
     private static Optional<CheckState> stored(InstanceState state, String check) {
         return state.getChecksList().stream()
                 .filter(result -> result.getName().equals(StoredFields.checkName(check)))

@@ -19,16 +19,16 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Makes the writes of one attempt at a request. They are computed from a linearizable read, and the request starts again if an instance
- * changes between that read and its write.
+ * Makes the registry writes of one request, with optimistic concurrency. The writes are computed from a linearizable
+ * read, and the request is retried if an instance changes between that read and its write.
  *
- * @param upgraded whether all members support node records and options of single checks
+ * @param upgraded whether all members support node records and per-check options
  */
 record Registrar(Ask ask, Places places, boolean upgraded) {
     /** One of the writers that compete for an instance wins each round. */
     private static final int ATTEMPTS = 32;
 
-    /** Runs a write for a caller who has been admitted. */
+    /** Runs a write once the caller is authorized, and retries it after a conflict. */
     static CompletableFuture<?> run(
             Ask ask, CompletableFuture<Permissions> admitted, Function<Registrar, CompletableFuture<?>> write) {
         return admitted.thenCompose(permissions -> ask.backend()
@@ -97,7 +97,10 @@ record Registrar(Ask ask, Places places, boolean upgraded) {
         return ask.call(DiscoveryGrpc.getRegisterMethod(), edit.request(ask.namespace(), upgraded));
     }
 
-    /** An alias to any service needs the permission to read all. For other callers, it is tied to the service that has the id now. */
+    /**
+     * An alias that may refer to any service needs read permission on all services. For other callers, the alias is
+     * tied to the service that has the id now.
+     */
     private Check withReadableTarget(Check check, InstanceEdit edit) {
         AliasCheck alias = check.getAlias();
         if (!alias.getService().isEmpty() || places.permissions().mayReadAllServices()) {
@@ -121,7 +124,7 @@ record Registrar(Ask ask, Places places, boolean upgraded) {
         return write(edit);
     }
 
-    /** The ids of checks are unique on a node, so a check that is registered for one owner leaves the others. */
+    /** Removes a check from its other owners on the node, because check ids are unique on a node. */
     CompletableFuture<?> removeCheckElsewhere(String node, String id, InstanceOrBuilder owner) {
         return each(
                 Stream.concat(Stream.ofNullable(places.record(node)), places.on(node).stream())

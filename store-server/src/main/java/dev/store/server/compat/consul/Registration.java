@@ -41,8 +41,8 @@ final class Registration {
     }
 
     /**
-     * A service of the agent's route. Its Consul node is the caller's host. Its node in the registry is its address, which keeps
-     * equal ids on different hosts apart.
+     * Translates a service of {@code agent/service/register}. Its Consul node is the caller's host. Its node in the
+     * registry is its address, which keeps equal ids on different hosts apart.
      */
     static Instance ofAgent(JsonNode service, String caller) {
         Json.requireKnown(service, AGENT_FIELDS);
@@ -54,7 +54,7 @@ final class Registration {
                 .build();
     }
 
-    /** A service of the catalog's route. */
+    /** Translates a service of {@code catalog/register}. */
     static Instance ofCatalog(JsonNode service, String node, String nodeAddress) {
         Json.requireKnown(service, CATALOG_FIELDS);
         Instance.Builder instance = common(service, "Service", nodeAddress);
@@ -133,7 +133,10 @@ final class Registration {
         return port;
     }
 
-    /** Consul has no field for the protocol, so proxies go by the conventions of its users. */
+    /**
+     * Consul has no field for the protocol, so it is derived from the metadata and tags that Consul's users
+     * conventionally set.
+     */
     private static String protocol(Instance.Builder instance) {
         String named = instance.getMetadataOrDefault("protocol", "").toLowerCase(Locale.ROOT);
         return PROTOCOLS.contains(named)
@@ -163,7 +166,7 @@ final class Registration {
         }
     }
 
-    /** Those of Consul's tags that the registry takes. */
+    /** The Consul tags that are valid in the registry, without duplicates. */
     static List<String> registryTags(List<String> tags) {
         return tags.stream()
                 .filter(tag -> !tag.isEmpty() && isPrintable(tag))
@@ -238,7 +241,7 @@ final class Registration {
         }
     }
 
-    /** The definitions in the fields {@code Check} and {@code Checks}. An empty {@code Check} is none. */
+    /** The definitions in the fields {@code Check} and {@code Checks}. An empty {@code Check} is ignored. */
     static List<JsonNode> checks(JsonNode parent) {
         List<JsonNode> checks = new ArrayList<>();
         if (!Json.isZero(Json.part(parent, "Check"))) {

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Renews a session. Both leases are renewed at once: the delay must not end before the session does. */
+/**
+ * Renews a session. Both of its leases are renewed together, because the delay lease must not expire before the session
+ * does.
+ */
 final class Renewal implements StreamObserver<LeaseKeepAliveResponse> {
     private static final long LIMIT_SECONDS = 10;
 
@@ -21,8 +24,9 @@ final class Renewal implements StreamObserver<LeaseKeepAliveResponse> {
     private Renewal() {}
 
     /**
-     * Renews a session, and returns whether it exists. The lock delay of an ended session must not be extended, so the delay lease is
-     * renewed with the session only if this member knows the session, and otherwise after it.
+     * Renews a session, and returns whether it exists. The lock delay of an invalidated session must not be extended.
+     * So the delay lease is renewed together with the session only if this member knows the session, and otherwise
+     * after it.
      */
     static CompletableFuture<Boolean> of(Ask ask, SessionId id) {
         if (ask.backend().hasLease(id.lease())) {
@@ -66,7 +70,7 @@ final class Renewal implements StreamObserver<LeaseKeepAliveResponse> {
     }
 
     static StoreException unknownLease() {
-        return new StoreException(ErrorCode.LEASE_NOT_FOUND, "the session has ended");
+        return new StoreException(ErrorCode.LEASE_NOT_FOUND, "the session has expired or was destroyed");
     }
 
     static boolean isUnknownLease(Throwable failure) {

@@ -26,12 +26,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/** Reads services, and waits for their changes. */
+/** Reads services for the Consul routes, and watches them for blocking queries. */
 final class ServiceReads {
-    /** What the registry takes as a name. */
+    /** The service names that the registry accepts. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._:@-]{1," + Limits.DISCOVERY_NAME_CHARACTERS + "}");
 
-    /** Keeps an answer short: instances are hardly called so, and would not be looked at. */
+    /**
+     * A version that practically no instance has, so that a resolve returns no instances. Any that it does return are
+     * ignored.
+     */
     private static final String NO_VERSION = " none ";
 
     private static final int CHECK_FRAME_BYTES = 250;
@@ -39,13 +42,13 @@ final class ServiceReads {
     private ServiceReads() {}
 
     /**
-     * Instances as they were at some moment.
+     * The result of a read.
      *
      * @param nodes the records of all nodes, if all instances were read
-     * @param index that of the last change of any of them, also of those that are gone
+     * @param index the revision of the last change of these services, including removals of instances
      */
     record Found(List<InstanceState> instances, List<InstanceState> nodes, long index, long revision) {
-        /** The index to tell, for one who knows another. */
+        /** The index for the response. It is not lower than the client's, unless the cluster has not reached that. */
         long index(long known) {
             return Math.max(index, known <= revision ? known : 0);
         }
@@ -55,7 +58,7 @@ final class ServiceReads {
         }
     }
 
-    /** About as many bytes are to be written as JSON. */
+    /** The estimated size of the instances as JSON, in bytes. */
     static long weight(List<InstanceState> instances) {
         return instances.stream()
                 .mapToLong(state -> state.getSerializedSize()
@@ -70,7 +73,7 @@ final class ServiceReads {
                 + instance.getTagsList().stream().mapToInt(String::length).sum();
     }
 
-    /** Whether the registry takes a name for a service. */
+    /** Whether the registry accepts this service name. */
     static boolean isName(String service) {
         return NAME.matcher(service).matches();
     }
@@ -124,7 +127,7 @@ final class ServiceReads {
 
     private static CompletableFuture<Found> resolve(Ask ask, ReadOptions read, String service) {
         if (!NAME.matcher(service).matches()) {
-            // Consul takes any name, so that its clients take this for a service that nobody has registered yet.
+            // Consul accepts any name, so an invalid name is treated as a service without instances.
             PermissionChecks.declarePublic(ask.context());
             return CompletableFuture.completedFuture(new Found(List.of(), List.of(), 0, 0));
         }
@@ -144,7 +147,7 @@ final class ServiceReads {
         });
     }
 
-    /** When one service changed last, without its instances. */
+    /** Reads only the revision of a service's last change, without its instances. */
     static CompletableFuture<Found> lastChange(Ask ask, ReadOptions read, String service) {
         ResolveRequest request = ResolveRequest.newBuilder()
                 .setNamespace(ask.namespace())
@@ -167,7 +170,7 @@ final class ServiceReads {
                 .thenCompose(permissions -> gather(ask, read, permissions, state -> true, true));
     }
 
-    /** The wanted instances. The predicate must select only those that the caller may read. */
+    /** The instances that match a predicate, which must select only those that the caller may read. */
     static CompletableFuture<Found> some(
             Ask ask, ReadOptions read, Permissions permissions, Predicate<InstanceState> wanted) {
         return gather(ask, read, permissions, wanted, false);
@@ -190,8 +193,8 @@ final class ServiceReads {
     }
 
     /**
-     * Waits for a change of the services with this name in any letter case. Of the spellings that are not registered yet, only the given
-     * one and the one in lower case end the wait.
+     * Waits for a change of the services with this name in any letter case. Of the spellings that are not registered
+     * yet, only the given one and the one in lower case are watched.
      */
     static Waits.Watch changesIgnoringCase(Ask ask, String service) {
         return (index, changed) -> {
@@ -237,7 +240,7 @@ final class ServiceReads {
                 });
     }
 
-    /** Follows services until there is an answer. */
+    /** Watches services until the future completes. */
     private static void watch(
             Ask ask,
             WatchServicesRequest request,
@@ -250,7 +253,7 @@ final class ServiceReads {
             public void onNext(WatchServicesResponse message) {
                 try {
                     if (!answer.isDone() && isLast.test(message)) {
-                        call.cancel("has been answered", null);
+                        call.cancel("the blocking query has finished", null);
                     }
                 } catch (RuntimeException e) {
                     answer.completeExceptionally(e);
@@ -267,6 +270,6 @@ final class ServiceReads {
                 answer.completeExceptionally(Status.UNAVAILABLE.asRuntimeException());
             }
         });
-        var unused = answer.whenComplete((done, failure) -> call.cancel("has been answered", null));
+        var unused = answer.whenComplete((done, failure) -> call.cancel("the blocking query has finished", null));
     }
 }

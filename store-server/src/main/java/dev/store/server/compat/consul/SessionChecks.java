@@ -12,7 +12,8 @@ import java.util.Map;
  * The health checks that a session depends on.
  *
  * @param fields {@code NodeChecks}, {@code ServiceChecks} and the deprecated {@code Checks}, as Consul shows them
- * @param endsWithNode whether the session's node was registered in the catalog, so that its deregistration ends the session
+ * @param endsWithNode whether the session's node was registered in the catalog, so that its deregistration invalidates
+ *     the session
  */
 record SessionChecks(ObjectNode fields, boolean endsWithNode) {
     private static final int MAX_CHECKS = 64;
@@ -62,7 +63,7 @@ record SessionChecks(ObjectNode fields, boolean endsWithNode) {
         session.put(WITH_NODE, endsWithNode);
     }
 
-    /** Whether a change of the catalog can end the session. */
+    /** Whether a change of the catalog can invalidate the session. */
     boolean isWatched() {
         return endsWithNode || !fallibleIds().isEmpty();
     }

@@ -60,7 +60,10 @@ final class SessionDestruction {
                 });
     }
 
-    /** Read directly, because a caller that may only write its keys would be shown none. Moving them is authorized. */
+    /**
+     * Reads the delay keys directly, because a caller with only write permission would see none. Moving them is
+     * authorized as usual.
+     */
     private CompletableFuture<List<KeyValue>> delayKeys() {
         return ask.onEventLoop(ask.member().delayKeys(Backend.namespace(ask), id));
     }
@@ -110,7 +113,10 @@ final class SessionDestruction {
                         : CompletableFuture.failedFuture(failure));
     }
 
-    /** The grant may have used up this second's write rate. A retry by the client would do the same, so this waits for the next. */
+    /**
+     * Moves delay keys to the new lease. The grant may have used up this second's write quota, and a retry by the
+     * client would do the same, so this waits for the next second.
+     */
     private CompletableFuture<TxnResponse> move(long lease, List<KeyValue> keys, int attempt) {
         TxnRequest.Builder request = TxnRequest.newBuilder().setNamespace(ask.namespace());
         keys.forEach(key -> request.getTxnBuilder().addThen(KeyWrites.moveDelay(key, lease)));

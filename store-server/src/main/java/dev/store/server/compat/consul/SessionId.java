@@ -6,13 +6,16 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of a session, a UUID made of the ids of its leases.
+ * The id of a session: a UUID made of the ids of its two leases.
  *
- * @param lease the session lives as long as this one
- * @param delayLease outlives it by the lock delay
+ * @param lease the lease that determines the session's lifetime
+ * @param delayLease the lease that outlives the session by the lock delay
  */
 record SessionId(long lease, long delayLease) {
-    /** The prefix of a second key for each session that depends on checks. It spares reading all other sessions. */
+    /**
+     * The prefix of a second key for each session that depends on checks, so that these sessions can be found without
+     * reading all others.
+     */
     static final ByteString WATCHED = OwnKeys.SESSIONS.concat(ByteString.copyFromUtf8("watched/"));
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -26,7 +29,7 @@ record SessionId(long lease, long delayLease) {
         return (RANDOM.nextLong() >>> 2) + 1;
     }
 
-    /** The session of a name; null if no session has such a one. */
+    /** Parses an id; null if no session can have it. */
     static @Nullable SessionId parse(String text) {
         try {
             UUID id = UUID.fromString(text);
@@ -39,7 +42,7 @@ record SessionId(long lease, long delayLease) {
         }
     }
 
-    /** The session whose id follows a prefix in a key; null if the rest is no id. */
+    /** The session whose id follows a prefix in a key; null if the rest of the key is not an id. */
     static @Nullable SessionId ofKey(ByteString prefix, ByteString key) {
         return parse(key.substring(prefix.size()).toStringUtf8());
     }

@@ -19,10 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the sessions whose checks are critical or gone, with a command in the log.
+ * Invalidates the sessions whose checks are critical or deregistered, with a command in the Raft log.
  *
- * <p>Any member may do this, even with a stale view. The checks are read at a revision at which the session already exists, and a
- * session must end if a check is critical at any time of its life.
+ * <p>Any member may do this, even with a stale view. The checks are read at a revision at which the session already
+ * exists, and a session must be invalidated if a check is critical at any time of its life.
  */
 final class SessionInvalidator {
     private static final Logger LOG = LoggerFactory.getLogger(SessionInvalidator.class);
@@ -111,7 +111,7 @@ final class SessionInvalidator {
             return applied.thenCompose(ended -> {
                 if (ended) {
                     LOG.info(
-                            "Consul session ended by its check: namespace={} session={} reason={}",
+                            "Consul session invalidated by a health check: namespace={} session={} reason={}",
                             namespace,
                             watched.id.text(),
                             failed.reason);

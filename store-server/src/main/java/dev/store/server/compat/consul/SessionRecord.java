@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The settings of a session, which are stored in a key on its lease.
  *
  * @param lockDelay as the client gave it; see {@link #effectiveLockDelay}
- * @param deletes whether its keys are deleted when it ends; otherwise they are released
+ * @param deletes whether its keys are deleted when it is invalidated; otherwise they are released
  * @param ttl as the client wrote it; empty or zero if the session needs no renewal
  */
 record SessionRecord(String name, String node, Duration lockDelay, boolean deletes, String ttl, SessionChecks checks) {
@@ -27,7 +27,7 @@ record SessionRecord(String name, String node, Duration lockDelay, boolean delet
     /** Consul waits this many TTLs for a renewal. Patroni depends on it, and asks for half of the time that it needs. */
     private static final int TTL_MULTIPLIER = 2;
 
-    /** A lock delay of fewer nanoseconds is a number of seconds. */
+    /** As in Consul, a numeric lock delay below this is in seconds, not in nanoseconds. */
     private static final long SECONDS_BELOW = 1_000;
 
     /** The session that a request asks for. Clients such as Patroni recognize Consul's errors by status 500 and their text. */
@@ -113,12 +113,12 @@ record SessionRecord(String name, String node, Duration lockDelay, boolean delet
         return ByteString.copyFrom(Json.write(stored, false));
     }
 
-    /** How long no session can acquire a key after this session has ended while holding it. */
+    /** How long no session can acquire a key that this session held when it was invalidated. */
     Duration effectiveLockDelay() {
         return lockDelay.compareTo(MAX_DELAY) > 0 ? MAX_DELAY : lockDelay;
     }
 
-    /** The TTL of a lease that lasts for the lock delay, as far as a lease can be that short. */
+    /** The TTL of a lease that lasts for the lock delay, but at least the minimum lease TTL. */
     long lockDelayLeaseMs() {
         return Math.max(Limits.LEASE_TTL_MIN.toMillis(), effectiveLockDelay().toMillis());
     }

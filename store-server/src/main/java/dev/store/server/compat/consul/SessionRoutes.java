@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** {@code /v1/session/}: each is a lease, beside another one that outlives it by the lock delay. */
+/**
+ * The routes below {@code /v1/session/}. A session is a lease, plus a second lease that outlives it by the lock delay.
+ */
 final class SessionRoutes {
 
     private final Indexes indexes = new Indexes();

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** An instance in the forms in which Consul shows a service. */
+/** Renders an instance in the JSON formats in which Consul shows a service. */
 final class Shown {
-    /** About what an instance takes as JSON in addition to its encoded size. */
+    /** The estimated JSON size of an instance in addition to its protobuf size. */
     static final int FRAME_BYTES = 1_200;
 
     /** Before feature level 5, a port that only a check uses is a port of the instance, with this prefix in its name. */
@@ -131,7 +131,7 @@ final class Shown {
         return proxy;
     }
 
-    /** As the agent's routes show it. */
+    /** The format of the agent's routes. */
     ObjectNode agentService() {
         ObjectNode json = Json.object().put("ID", instance.getId()).put("Service", instance.getService());
         json.set("Tags", Json.array(tags(instance)));
@@ -146,7 +146,7 @@ final class Shown {
                 .put("Datacenter", datacenter);
     }
 
-    /** As in {@code health/service} and {@code catalog/node}. */
+    /** The format of a service in {@code health/service} and {@code catalog/node}. */
     ObjectNode service() {
         ObjectNode json = agentService().set("Meta", metaOrNull());
         json.set("Proxy", noProxy());
@@ -154,7 +154,7 @@ final class Shown {
         return json.put("CreateIndex", state.getCreateRevision()).put("ModifyIndex", state.getModRevision());
     }
 
-    /** As in {@code catalog/service}. */
+    /** The format of an element of {@code catalog/service}. */
     ObjectNode row() {
         CatalogNode node = CatalogNode.of(state);
         ObjectNode json = node.head(datacenter).set("NodeMeta", node.meta());
@@ -171,7 +171,7 @@ final class Shown {
         return json.put("CreateIndex", state.getCreateRevision()).put("ModifyIndex", state.getModRevision());
     }
 
-    /** As in {@code health/service}. */
+    /** The format of an element of {@code health/service}. */
     ObjectNode health() {
         CatalogNode node = CatalogNode.of(state);
         ObjectNode json = Json.object().set("Node", node.json(datacenter));

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** The checks of an instance or of a node record, as Consul shows them. */
+/** Renders the checks of an instance or of a node record in Consul's JSON format. */
 final class ShownChecks {
     static final String EXPIRED = "TTL expired";
 
@@ -76,7 +76,7 @@ final class ShownChecks {
 
     private List<ObjectNode> all() {
         List<ObjectNode> checks = new ArrayList<>();
-        // The states follow the definitions, after that of the heartbeat.
+        // The check states are in the order of the definitions, after the state of the heartbeat.
         int first = state.getChecksCount() - instance.getChecksCount();
         boolean heartbeatShown = false;
         for (int i = 0; i < instance.getChecksCount(); i++) {

@@ -11,9 +11,12 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** What tells of the cluster and of the agent that a caller believes to speak to. */
+/**
+ * The routes that describe the cluster and the emulated agent: status, members, datacenters, Raft configuration and
+ * events.
+ */
 final class StatusRoutes {
-    /** The version of Consul whose interface this is; some clients decide by it what they may ask for. */
+    /** The Consul version that Store reports. Some clients use it to decide which features to use. */
     private static final String VERSION = "1.15.0";
 
     void add(ConsulRoutes routes) {
@@ -89,13 +92,13 @@ final class StatusRoutes {
                     .put("role", "consul")
                     .put("dc", ask.datacenter())
                     .put("build", VERSION);
-            // 1 is alive, 4 has failed.
+            // Serf's member status: 1 is alive, 4 is failed.
             json.put("Status", member.getReachable() ? 1 : 4);
         }
         return Answer.json(list);
     }
 
-    /** Each host that calls is a node of its own, as if an agent ran there. */
+    /** Every calling host is shown as a separate node, as if an agent ran there. */
     private static CompletableFuture<Answer> self(Ask ask) {
         ObjectNode json = Json.object();
         json.putObject("Config")

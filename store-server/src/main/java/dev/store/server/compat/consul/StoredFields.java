@@ -10,9 +10,9 @@ import dev.store.server.core.records.Instances;
 import java.util.Map;
 
 /**
- * The adapter fields in which instances, nodes and checks keep what only Consul's API shows. A field is stored only if the registry's
- * own fields do not already tell its value. Any caller of {@code store.v1} can write adapter fields, so a malformed one reads as
- * missing.
+ * Names the adapter fields in which instances, nodes and checks keep the data that only Consul's API shows. A field is
+ * stored only if its value does not follow from the registry's own fields. Any caller of {@code store.v1} can write
+ * adapter fields, so a malformed one reads as missing.
  */
 final class StoredFields {
     /** {@link #AGENT} or {@link #CATALOG}: the route that registered an instance or node. */

@@ -17,7 +17,10 @@ final class TreeDeletion {
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
 
-    /** Beyond this number, a held key loses its lock delay if its session ends between the read and the deletion. */
+    /**
+     * Beyond this number, a held key loses its lock delay if its session is invalidated between the read and the
+     * deletion.
+     */
     private static final int TRACKED_LOCKS = 100;
 
     private TreeDeletion() {}

@@ -8,7 +8,11 @@ final class UnofferedRoutes {
     private static final String MEMBERS = "change members with `store member`";
     private static final String MESH = "Store has no service mesh; route traffic with `store traffic`";
 
-    /** @param paths each also stands for the paths below it */
+    /**
+     * A group of unsupported routes.
+     *
+     * @param paths each also matches the paths below it
+     */
     private record Feature(String advice, List<String> paths) {
         Feature(String advice, String... paths) {
             this(advice, List.of(paths));

@@ -24,7 +24,7 @@ record Url(String scheme, String userInfo, String host, int port, String target)
     private static final Pattern FORM =
             Pattern.compile("([A-Za-z][A-Za-z0-9+.-]*+)://(?:([^/?#]*)@)?([^/?#@]*+)([^#]*+)(?:#.*)?");
 
-    /** Null if the text is no URL. */
+    /** Parses a URL; null if the text is not one. */
     static @Nullable Url parse(String text) {
         Matcher parts = text.length() > Limits.METADATA_VALUE_CHARACTERS ? null : FORM.matcher(text);
         if (parts == null || !parts.matches()) {

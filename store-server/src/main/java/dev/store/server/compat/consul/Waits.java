@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Blocking queries: a caller who names the index that he has seen is answered when what he asks for has changed after it, or when
- * his time is over. Beneath each is a watch.
+ * Implements Consul's blocking queries (long polling). A request with {@code ?index=} gets its response when the result
+ * changes after that index, or when its wait time has passed. Each waiting request has a watch.
  */
 final class Waits {
     private static final Duration DEFAULT = Duration.ofMinutes(5);
@@ -17,22 +17,25 @@ final class Waits {
 
     private Waits() {}
 
-    /** Answers from what is stored. */
+    /** Reads the current result of a query. */
     @FunctionalInterface
     interface Query {
         /**
-         * Answers once, or says that it {@linkplain LargeBodies#need needs} a turn for that.
+         * Computes the response, or signals that it {@linkplain LargeBodies#need needs} to reserve memory first.
          *
-         * @param known an index that the caller has seen, or that of a change that he is to be told of; the answer has no lower
-         *     one, unless the cluster has not come so far
+         * @param known the client's index, or the revision of the change that woke the query. The response's index is
+         *     not lower, unless the cluster has not reached that revision
          */
         CompletableFuture<Answer> answer(ReadOptions read, long known);
     }
 
-    /** Follows changes. */
+    /** Detects changes to the result of a query. */
     @FunctionalInterface
     interface Watch {
-        /** Completes the future with the revision of a change after the index, and ends when it is complete. */
+        /**
+         * Completes the future with the revision of a change after the index. The watch is cancelled when the future
+         * completes.
+         */
         void begin(long index, CompletableFuture<Long> changed);
     }
 
@@ -49,7 +52,7 @@ final class Waits {
                 ask.context().eventLoop().schedule(() -> changed.complete(0L), wait.toMillis(), TimeUnit.MILLISECONDS);
         watch.begin(index, changed);
         return changed.whenComplete((revision, failure) -> timer.cancel(false)).thenCompose(revision -> {
-            // What has been waited for is here already; a leader is asked only if the caller wants that.
+            // This member has already applied the change, so the read is local unless the client asked for ?consistent.
             ReadOptions after = ask.params().has("consistent")
                     ? read
                     : ReadOptions.newBuilder()

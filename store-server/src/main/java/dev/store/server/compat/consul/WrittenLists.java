@@ -10,25 +10,29 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Instances of services as they were written lately, for those who ask again before the service changes: a list is all that it was
- * at the revision of the last change, and to write one costs more than all else about it.
+ * An LRU cache of serialized instance lists. A list is valid until its service changes, and serializing it costs more
+ * than the rest of the request.
  */
 final class WrittenLists {
     private static final int MOST_BYTES = 1 << 20;
     private static final long ALL_BYTES = 4 << 20;
 
-    /** What is kept of a list beside its text. */
+    /** The memory overhead of a cache entry. */
     private static final int FRAME_BYTES = 1 << 10;
 
-    /** Parameters that choose among instances or change how they are written. */
+    /** The parameters that select instances or change their format. */
     private static final List<String> CHOOSING = List.of("tag", "filter", "node-meta", "near", "pretty");
 
-    /** The one that was not asked for for longest first. Guarded by this, as their size is. */
+    /** In access order, least recently used first. Guarded by this, as is the total size. */
     private final Map<Asked, Written> lists = new LinkedHashMap<>(16, 0.75f, true);
 
     private long bytes;
 
-    /** @param form the route, each of which writes instances in its own way */
+    /**
+     * The cache key.
+     *
+     * @param form the route, because each route has its own format
+     */
     record Asked(String form, String namespace, String service, boolean passing) {}
 
     private record Written(long change, HttpData json) {
@@ -37,19 +41,19 @@ final class WrittenLists {
         }
     }
 
-    /** Whether all who ask for a service are told the same. */
+    /** Whether the response is the same for every caller, and can therefore be cached. */
     static boolean isPlain(Ask ask, String service) {
         return CHOOSING.stream().noneMatch(ask.params()::has) && ServiceReads.isSingle(ask, service);
     }
 
-    /** Has the list written, or takes the one that was written for this state of the service. */
+    /** Wraps a query so that it returns the cached list if the service has not changed. */
     Waits.Query around(Ask ask, Asked asked, Waits.Query query) {
         return (read, known) -> {
             Written written = get(asked);
             if (written == null || !isPlain(ask, asked.service)) {
                 return query.answer(read, known);
             }
-            // Asked in the name of the caller, who may have lost the right to see it.
+            // This call is made on behalf of the caller, because the caller may have lost its read permission.
             return ServiceReads.lastChange(ask, read, asked.service).thenCompose(now -> {
                 if (now.index() != written.change || !isPlain(ask, asked.service)) {
                     return query.answer(read, known);
@@ -60,7 +64,7 @@ final class WrittenLists {
         };
     }
 
-    /** Writes an answer now, and keeps what it says if that is worth it. */
+    /** Serializes a response now, and caches it unless it is too large or the service does not exist. */
     CompletableFuture<Answer> keep(Ask ask, Asked asked, ServiceReads.Found found, Answer answer) {
         return answer.written(ask.context(), false).thenApply(written -> {
             if (found.index() != 0 && written.bytes().length() <= MOST_BYTES) {

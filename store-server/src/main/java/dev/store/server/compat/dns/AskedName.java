@@ -9,13 +9,14 @@ import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
 
 /**
- * What a name below one of the domains asks for. The forms are those of Consul's DNS, whose namespaces and datacenters may follow
- * the word for the kind: {@code web.service.NAMESPACE.ns.dc1.store}. There is one datacenter, whatever it is called.
+ * A parsed query name below one of Store's domains. The syntax is that of Consul's DNS, where a namespace and a
+ * datacenter may follow the kind label: {@code web.service.NAMESPACE.ns.dc1.store}. There is only one datacenter, so
+ * its name is ignored.
  *
- * @param domain the domain as it was asked for, in which further names are told
- * @param namespace where it is looked for
- * @param words what stands before the word for the kind
- * @param port name of the wanted port, or of what it speaks; empty means the first one
+ * @param domain the domain as spelled in the query, which is also used for names in the response
+ * @param namespace the namespace to search
+ * @param words the labels before the kind label
+ * @param port the name or protocol of the requested port; empty means the first port
  */
 record AskedName(Kind kind, Name domain, String namespace, List<String> words, String port) {
     enum Kind {
@@ -26,7 +27,7 @@ record AskedName(Kind kind, Name domain, String namespace, List<String> words, S
         /** An empty non-terminal: it has no records, but valid names end in it. */
         BRANCH,
         SERVICE,
-        /** A service of which only instances with a tag are wanted, which is the first word. */
+        /** The instances of a service that have a tag. The tag is the first label. */
         TAGGED,
         NODE,
         /** An address in hexadecimal digits. */
@@ -43,7 +44,7 @@ record AskedName(Kind kind, Name domain, String namespace, List<String> words, S
     private static final Set<String> DOMAINS = Set.of("store", "consul");
     private static final String TCP = "_tcp";
 
-    /** What a name means; null if it lies in no domain of ours. */
+    /** Parses a name; null if it is outside Store's domains. */
     static @Nullable AskedName of(Name name) {
         int last = name.labels() - 2;
         if (last < 0 || !DOMAINS.contains(label(name, last).toLowerCase(Locale.ROOT))) {
@@ -64,7 +65,7 @@ record AskedName(Kind kind, Name domain, String namespace, List<String> words, S
                 return of(kind, domain, namespace, labels.subList(0, i));
             }
         }
-        // Consul lets the word be left out here.
+        // Consul allows the kind label to be omitted in this form.
         boolean pair = labels.size() >= 2 && isMarked(labels.get(0)) && isMarked(labels.get(1));
         String namespace = pair ? namespace(labels.subList(2, last)) : null;
         return namespace == null
@@ -89,13 +90,13 @@ record AskedName(Kind kind, Name domain, String namespace, List<String> words, S
         return CONSUL_ORIGIN.subdomain(domain);
     }
 
-    /** The name below which the targets of SRV records are. */
+    /** The parent name of the targets of SRV records. */
     Name origin() {
         return isConsul() ? CONSUL_ORIGIN : domain;
     }
 
     private static AskedName of(Kind kind, Name domain, String namespace, List<String> words) {
-        // Resolvers may ask for what lies above a name first, and give up if they hear that it is not there.
+        // Resolvers may query the parent of a name first, and give up if they get NXDOMAIN.
         boolean branch = words.isEmpty() || (words.size() == 1 && words.get(0).equalsIgnoreCase(TCP));
         if (branch) {
             return new AskedName(Kind.BRANCH, domain, namespace, words, "");
@@ -122,7 +123,7 @@ record AskedName(Kind kind, Name domain, String namespace, List<String> words, S
         };
     }
 
-    /** The namespace that follows the word for the kind; null if these are other words. */
+    /** The namespace in the labels after the kind label; null if they are not a valid suffix. */
     private static @Nullable String namespace(List<String> after) {
         boolean named = after.size() >= 2 && after.get(1).equalsIgnoreCase("ns");
         List<String> rest = named ? after.subList(2, after.size()) : after;
@@ -141,7 +142,7 @@ record AskedName(Kind kind, Name domain, String namespace, List<String> words, S
         return label.length() > 1 && label.charAt(0) == '_';
     }
 
-    /** Each byte as a character: no name of ours has others than those of ASCII. */
+    /** Decodes a label as ISO 8859-1. All valid names are ASCII. */
     private static String label(Name name, int index) {
         byte[] label = name.getLabel(index);
         return new String(label, 1, label.length - 1, StandardCharsets.ISO_8859_1);

@@ -33,12 +33,20 @@ final class ConsulFields {
                 json(instance, TAGGED_ADDRESSES), type, Instances.hasOwnAddress(instance) ? instance.getAddress() : "");
     }
 
-    /** @param state an instance on the node, or the node's record */
+    /**
+     * The address of a node for a query type.
+     *
+     * @param state an instance on the node, or the node's record
+     */
     static String nodeAddress(InstanceState state, int type) {
         return choose(json(describingNode(state), NODE).path("TaggedAddresses"), type, Instances.nodeAddress(state));
     }
 
-    /** @param state an instance on the node, or the node's record */
+    /**
+     * The metadata of a node.
+     *
+     * @param state an instance on the node, or the node's record
+     */
     static Map<String, String> nodeMetadata(InstanceState state) {
         Instance source = describingNode(state);
         Map<String, String> metadata = new TreeMap<>(Instances.isNode(source) ? source.getMetadataMap() : Map.of());

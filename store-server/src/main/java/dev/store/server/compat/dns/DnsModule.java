@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The DNS port of a node. One that somebody chose opens, or the node does not start. */
+/**
+ * The server module that serves DNS. If {@code dns.listen} is set explicitly and the port cannot be opened, the node
+ * does not start.
+ */
 public final class DnsModule implements ServerModule {
     private static final Logger LOG = LoggerFactory.getLogger(DnsModule.class);
 
@@ -51,7 +54,7 @@ public final class DnsModule implements ServerModule {
             if (settings.chosen()) {
                 throw e;
             }
-            LOG.info("no DNS port: {} (dns.listen names another, or none)", e.getMessage());
+            LOG.info("DNS is disabled: {} (set dns.listen to another address, or to none)", e.getMessage());
         }
     }
 

@@ -22,9 +22,9 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** One port for UDP and TCP. */
+/** The DNS listener, on the same port for UDP and TCP. */
 final class DnsPort implements AutoCloseable {
-    /** A query is a name of at most 255 bytes and little more. */
+    /** A query is little more than a name of at most 255 bytes. */
     private static final int MAX_QUERY_BYTES = 4_096;
 
     private static final int LENGTH_BYTES = 2;
@@ -40,9 +40,9 @@ final class DnsPort implements AutoCloseable {
     }
 
     /**
-     * Opens one.
+     * Binds the TCP and UDP sockets.
      *
-     * @throws IOException if the address cannot be listened on
+     * @throws IOException if the address cannot be bound
      */
     static DnsPort open(Endpoint listen, Responder responder, EventLoopGroup eventLoops, UdpSockets udp)
             throws IOException {
@@ -94,7 +94,7 @@ final class DnsPort implements AutoCloseable {
                         new Stream(responder));
     }
 
-    /** The port that is open. */
+    /** The bound port number. */
     int port() {
         return ((InetSocketAddress) tcp.localAddress()).getPort();
     }
@@ -105,7 +105,10 @@ final class DnsPort implements AutoCloseable {
         tcp.close().awaitUninterruptibly();
     }
 
-    /** Queries by TCP, each behind its length. Whoever does not read is not heard any more. */
+    /**
+     * Handles length-prefixed queries over TCP. For backpressure, it stops reading from a client that does not read its
+     * responses.
+     */
     private static final class Stream extends SimpleChannelInboundHandler<ByteBuf> {
         private final Responder responder;
 

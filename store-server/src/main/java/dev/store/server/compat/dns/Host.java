@@ -44,7 +44,7 @@ final class Host {
         return isName(text) ? new Host(null, text) : null;
     }
 
-    /** Null if the text is no IP address. */
+    /** Parses an IP address; null if the text is not one. */
     static @Nullable InetAddress parseAddress(String text) {
         byte[] address = NetUtil.createByteArrayFromIpAddressString(text);
         return address == null ? null : address(address);
@@ -54,7 +54,7 @@ final class Host {
         return text.length() <= MAX_NAME_CHARACTERS && NAME.matcher(text).matches();
     }
 
-    /** Parses an IP address in hexadecimal digits; null if it is none. */
+    /** Parses an IP address in hexadecimal digits; null if it is invalid. */
     static @Nullable Host ofDigits(String digits) {
         boolean valid = (digits.length() == IPV4_DIGITS || digits.length() == IPV6_DIGITS)
                 && digits.chars().allMatch(HexFormat::isHexDigit);

@@ -35,7 +35,11 @@ final class HostRecords {
     private @Nullable Host alias;
     private int weightDivisor = 1;
 
-    /** @param nodeNames whether an SRV record may point to the name of a node */
+    /**
+     * Creates the records for one query.
+     *
+     * @param nodeNames whether an SRV record may point to the name of a node
+     */
     HostRecords(Query query, AskedName asked, long ttl, boolean nodeNames) {
         this.query = query;
         this.asked = asked;
@@ -125,7 +129,7 @@ final class HostRecords {
         return fits;
     }
 
-    /** On Store's scale, on which Consul's weight 1 is 100. */
+    /** The weight on Store's scale, where Consul's weight 1 is 100. */
     private static int weight(InstanceState state) {
         Instance instance = state.getInstance();
         if (ConsulFields.isFromConsul(state) && state.getStatus() == HealthStatus.HEALTH_STATUS_WARNING) {

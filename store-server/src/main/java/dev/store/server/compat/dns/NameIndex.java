@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the questions about a namespace that need all of its names: which names end in given labels, and which name has an
- * address. One thread builds it, and it does not change afterwards.
+ * An index of a namespace's names for suffix and reverse lookups: which names end in given labels, and which name has
+ * an address. One thread builds it, and it does not change afterwards.
  */
 final class NameIndex {
     static final NameIndex EMPTY = new NameIndex();

@@ -30,7 +30,11 @@ final class Names {
 
     private record Cached(CompletableFuture<NameIndex> index, long madeAt) {}
 
-    /** @param indexer builds indexes; queries wait for it, so it must have no slow work */
+    /**
+     * Creates the lookup.
+     *
+     * @param indexer builds indexes; queries wait for it, so it must have no slow work
+     */
     Names(KnownServices services, Supplier<KnownService> members, Executor indexer, LongSupplier nanos) {
         this.services = services;
         this.members = members;

@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.xbill.DNS.Rcode;
 
-/** How many queries were answered, and how. */
+/** Counts DNS queries by response code. */
 final class QueryFigures {
     private final Map<Integer, LongAdder> byCode = new ConcurrentSkipListMap<>();
 
@@ -17,7 +17,7 @@ final class QueryFigures {
     void measure(Figures figures) {
         byCode.forEach((code, count) -> figures.counter(
                 "store_dns_queries",
-                "Queries of DNS by how they were answered.",
+                "DNS queries, by response code.",
                 count.sum(),
                 "code",
                 Rcode.string(code)));

@@ -10,22 +10,26 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 
 /**
- * The answer to a query, which takes records as long as they fit. The codec would leave out all of them where one too many is
- * there, and some callers can do nothing with an answer that is only marked as cut.
+ * Builds a DNS response, and accepts records as long as they fit. The codec would drop all records if there were one
+ * too many, and some clients cannot use a response that has only the truncation flag.
  */
 final class Reply {
     private static final int HEADER_BYTES = 12;
     private static final int OPT_BYTES = 11;
     private static final int QUESTION_BYTES = 4;
 
-    /** A pointer to the name, type, class, time to live and length. */
+    /** The overhead of a record: name pointer, type, class, TTL and length. */
     private static final int FRAME_BYTES = 12;
 
     private final Message message;
     private final @Nullable OPTRecord extension;
     private int left;
 
-    /** @param limit most bytes of the answer */
+    /**
+     * Starts the response to a query.
+     *
+     * @param limit the maximum size of the response in bytes
+     */
     Reply(Message query, int limit) {
         message = new Message(query.getHeader().getID());
         message.getHeader().setFlag(Flags.QR);
@@ -43,13 +47,13 @@ final class Reply {
         left = limit - HEADER_BYTES - asked - (extension == null ? 0 : OPT_BYTES);
     }
 
-    /** Who asks is told that this member has the last word on the name. */
+    /** Marks the response as authoritative. */
     Reply known() {
         message.getHeader().setFlag(Flags.AA);
         return this;
     }
 
-    /** Ends it with a code. */
+    /** Finishes the response with a response code. */
     Reply code(int code) {
         message.getHeader().setRcode(code & 0xf);
         if (extension != null) {
@@ -82,7 +86,7 @@ final class Reply {
         return fits;
     }
 
-    /** Adds who has the last word, for those who remember that there is nothing. */
+    /** Adds a record to the authority section, which resolvers use for negative caching. */
     void authority(Record record) {
         message.addRecord(record, Section.AUTHORITY);
     }
@@ -99,7 +103,7 @@ final class Reply {
         return message.getHeader().getCount(Section.ANSWER) == 0;
     }
 
-    /** The name that was asked for. */
+    /** The name in the question. */
     Name name() {
         return message.getQuestion().getName();
     }
@@ -108,12 +112,12 @@ final class Reply {
         return message.toWire();
     }
 
-    /** An answer that only says why there is none. */
+    /** An error response without records. */
     static Reply refusal(Message query, int code) {
         return new Reply(query, Responder.PLAIN_UDP_BYTES).code(code);
     }
 
-    /** The same for what cannot be read beyond its number. */
+    /** A FORMERR response to a query of which only the header can be parsed. */
     static byte[] unreadable(int id, int flags) {
         Message answer = new Message(id);
         answer.getHeader().setFlag(Flags.QR);

@@ -20,22 +20,22 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Answers queries as they come, whatever is in them. */
+/** Turns the bytes of a DNS query, valid or not, into the bytes of a response. */
 final class Responder {
     private static final Logger LOG = LoggerFactory.getLogger(Responder.class);
 
-    /** What a caller takes by UDP who says nothing of it. */
+    /** The UDP payload limit for a client that does not use EDNS. */
     static final int PLAIN_UDP_BYTES = 512;
 
-    /** What gets through any network in one piece, and is no use to who has answers sent to others. */
+    /** The largest payload that avoids IP fragmentation. It also limits amplification attacks. */
     static final int SAFE_UDP_BYTES = 1_232;
 
-    /** Programs of this machine get as much as they ask for, up to this. */
+    /** Clients on loopback get the payload size that they ask for, up to this limit. */
     private static final int LOCAL_UDP_BYTES = 8_192;
 
     private static final int TCP_BYTES = 65_535;
 
-    /** Most that wait for something, such as for rights that this member has not heard of yet. */
+    /** The maximum number of queries that wait, for example for permissions that this member has not loaded yet. */
     private static final int MAX_WAITING = 1_000;
 
     private static final int HEADER_BYTES = 12;
@@ -51,13 +51,13 @@ final class Responder {
     }
 
     /**
-     * Completes with the answer, or with null for what gets none. Never fails.
+     * Completes with the response, or with null if the packet gets none. Never fails.
      *
      * @param local the address at which the query arrived
-     * @param udp whether the answer must fit one packet
+     * @param udp whether the response must fit in one packet
      */
     CompletableFuture<byte @Nullable []> answer(byte[] bytes, InetAddress from, InetAddress local, boolean udp) {
-        // Who answers an answer may do so for ever.
+        // Replying to a response could start an endless loop.
         if (bytes.length < HEADER_BYTES || bytes[2] < 0) {
             return CompletableFuture.completedFuture(null);
         }
@@ -101,7 +101,7 @@ final class Responder {
         return reply.bytes();
     }
 
-    /** Why a query is not even looked at; {@code NOERROR} if it is. */
+    /** The error code for a query that is malformed or unsupported; {@code NOERROR} for any other query. */
     private static int refusal(Message query) {
         if (query.getHeader().getOpcode() != Opcode.QUERY) {
             return Rcode.NOTIMP;
@@ -130,13 +130,13 @@ final class Responder {
         if (code == ErrorCode.PERMISSION_DENIED || code == ErrorCode.UNAUTHENTICATED) {
             return Rcode.REFUSED;
         }
-        LOG.debug("a query failed", cause);
+        LOG.debug("DNS query failed", cause);
         return Rcode.SERVFAIL;
     }
 
     private static String address(InetAddress from) {
         String address = from.getHostAddress();
-        // The zone of an address names a network card of this machine.
+        // The zone of an IPv6 address only names a local network interface.
         int zone = address.indexOf('%');
         return zone < 0 ? address : address.substring(0, zone);
     }

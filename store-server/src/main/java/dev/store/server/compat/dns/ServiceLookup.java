@@ -29,10 +29,18 @@ final class ServiceLookup {
     private final AskedName asked;
     private final Permissions permissions;
 
-    /** @param exists false if the name has neither instances nor names below it */
+    /**
+     * The instances that were found.
+     *
+     * @param exists false if the name has neither instances nor names below it
+     */
     record Result(List<InstanceState> instances, boolean exists) {}
 
-    /** @param tag empty for all instances */
+    /**
+     * One way to split the labels.
+     *
+     * @param tag empty for all instances
+     */
     private record Split(String tag, String service) {}
 
     private record Match(Split split, KnownService service) {}
@@ -128,8 +136,9 @@ final class ServiceLookup {
     }
 
     /**
-     * The protection of a service keeps critical instances, because the members may just be unable to reach them. That doubt does not
-     * apply if the owner has reported the failure, and Consul's clients expect no critical instances at all.
+     * A service's protection threshold keeps critical instances in results, because the members may just be unable to
+     * reach them. That doubt does not apply if the owner has reported the failure, and Consul's clients expect no
+     * critical instances at all.
      */
     private static boolean hasFailed(InstanceState state) {
         return state.getStatus() == HealthStatus.HEALTH_STATUS_CRITICAL

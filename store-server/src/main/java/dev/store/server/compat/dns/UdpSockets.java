@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 final class UdpSockets implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(UdpSockets.class);
 
-    /** Queries that arrive while the thread is busy wait here. */
+    /** The size of the receive buffer, which holds queries that arrive while the thread is busy. */
     private static final int WAITING_BYTES = 1 << 20;
 
     private static final int MAX_ADDRESSES = 256;
@@ -56,7 +56,11 @@ final class UdpSockets implements AutoCloseable {
 
     private final Map<InetAddress, Channel> byAddress = new HashMap<>();
 
-    /** @param scanner lists and binds addresses, which blocks */
+    /**
+     * Creates the sockets, unbound.
+     *
+     * @param scanner lists and binds addresses, which blocks
+     */
     UdpSockets(
             Responder responder,
             EventLoopGroup eventLoops,

@@ -29,7 +29,7 @@ final class Zone {
     private static final int RETRY_SECONDS = 600;
     private static final int EXPIRE_SECONDS = 86_400;
 
-    /** The most host names of one SRV reply whose addresses are added. */
+    /** The maximum number of host names in one SRV reply whose addresses are added. */
     private static final int MAX_TARGETS = 16;
 
     private final Names names;
@@ -38,7 +38,11 @@ final class Zone {
     private final BooleanSupplier loaded;
     private final long ttl;
 
-    /** @param loaded whether this member has loaded the services yet */
+    /**
+     * Creates the zone.
+     *
+     * @param loaded whether this member has loaded the services yet
+     */
     Zone(Names names, HostLookups hosts, Gate gate, BooleanSupplier loaded, Duration ttl) {
         this.names = names;
         this.hosts = hosts;
@@ -68,7 +72,7 @@ final class Zone {
 
     /** Adds the records of a name, and completes with whether the name exists: with records of any type, or with names below it. */
     private CompletableFuture<Boolean> lookUp(Query query, AskedName asked) {
-        // Only nodes and services are stored data. The other answers follow from the query alone, and are public.
+        // Only nodes and services are stored data. The other records follow from the query alone, and are public.
         return switch (asked.kind()) {
             case DOMAIN -> apex(query, asked.domain());
             case NAME_SERVER -> host(query, nameServer(query)).thenApply(found -> true);
@@ -146,7 +150,7 @@ final class Zone {
                 .thenApply(done -> true);
     }
 
-    /** Adds the addresses of host names, one after the other. A name that cannot be resolved or read is left without. */
+    /** Adds the addresses of host names, one after the other. A name that cannot be resolved or read is skipped. */
     private CompletableFuture<Void> follow(Query query, List<Name> targets) {
         CompletableFuture<Void> done = completedFuture(null);
         for (Name target : targets.subList(0, Math.min(targets.size(), MAX_TARGETS))) {
@@ -161,7 +165,10 @@ final class Zone {
         return done;
     }
 
-    /** Answers for the reverse name of a registered address. The reverse zones belong to others, so other addresses are refused. */
+    /**
+     * Resolves the reverse name of a registered address. Store does not own the reverse zones, so other addresses are
+     * refused.
+     */
     private CompletableFuture<Reply> pointer(Query query, InetAddress address) {
         Reply reply = query.reply();
         if (!loaded.getAsBoolean()) {
@@ -193,7 +200,7 @@ final class Zone {
         }
     }
 
-    /** Its minimum of 0 keeps resolvers from caching negative answers. */
+    /** The SOA record. Its minimum TTL of 0 keeps resolvers from caching negative responses. */
     private static Record startOfAuthority(Name domain) {
         return new SOARecord(
                 domain,

@@ -1,5 +1,6 @@
 /**
- * DNS: services as names, for whatever can ask for an address. It reads what the registry has in memory, and changes nothing.
+ * The DNS protocol adapter, which resolves service and node names. It is read-only, and serves the registry's in-memory
+ * view.
  */
 @NullMarked
 package dev.store.server.compat.dns;

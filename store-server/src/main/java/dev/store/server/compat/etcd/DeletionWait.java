@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Waits until one of a few keys is deleted, from a revision on. Costs one watcher of the hub for each key. */
+/** Waits until one of a few keys is deleted, starting at a revision. It uses one watcher for each key. */
 final class DeletionWait {
     private static final int OUTPUT_BYTES = 4 * 1024;
 
@@ -30,7 +30,7 @@ final class DeletionWait {
         task.schedule();
     }
 
-    /** Opens the wait; {@link #close} ends it if {@link #done} does not complete before. */
+    /** Starts waiting. Call {@link #close} to stop before {@link #done} completes. */
     static DeletionWait open(WatchHub hub, Executor executor, List<ByteString> scopedKeys, long fromRevision) {
         return new DeletionWait(hub, executor, scopedKeys, fromRevision);
     }
@@ -48,7 +48,10 @@ final class DeletionWait {
                 EventEncoding.STORE);
     }
 
-    /** Completes with the first deletion, or as soon as one can no longer be seen here: then look again. */
+    /**
+     * Completes at the first deletion, or when the start revision has been compacted. In both cases the caller must
+     * read the keys again.
+     */
     CompletableFuture<Void> done() {
         return done;
     }

@@ -4,7 +4,7 @@ import dev.store.server.compat.etcd.v3.DowngradeRequest;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Answers downgrade requests. Store implements one version of etcd's protocol, so a downgrade never starts. */
+/** Handles downgrade requests. Store implements one version of etcd's protocol, so a downgrade never starts. */
 final class Downgrades {
     private static final Pattern VERSION =
             Pattern.compile("(\\d{1,9})\\.(\\d{1,9})(\\.\\d{1,9}([-+][0-9A-Za-z.+-]*)?)?");

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.server.compat.etcd.v3.KeyValue;
 
-/** Entries in etcd's form. */
+/** Converts Store's key-value pairs to etcd's {@code KeyValue} messages. */
 final class Entries {
     private Entries() {}
 

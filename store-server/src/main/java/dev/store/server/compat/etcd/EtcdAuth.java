@@ -52,7 +52,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** etcd's service for users and roles, which are those of Store. */
+/** etcd's Auth service, which manages Store's own users and roles (RBAC). */
 final class EtcdAuth implements BindableService {
     private final Accounts accounts;
     private final Gate gate;
@@ -121,7 +121,7 @@ final class EtcdAuth implements BindableService {
 
     private CompletableFuture<AuthDisableResponse> disable(Caller caller, AuthDisableRequest request) {
         if (gate.table().mode() == AccessMode.ACCESS_MODE_OFF) {
-            // Nothing need be written, also where members of an older version could not read it.
+            // Writes nothing, so this also works while older members could not apply the change.
             return CompletableFuture.completedFuture(
                     AuthDisableResponse.newBuilder().setHeader(headers.now()).build());
         }
@@ -141,7 +141,8 @@ final class EtcdAuth implements BindableService {
     }
 
     /**
-     * Scans the users and roles only after they have changed, because anonymous callers can ask.
+     * The revision of the last change to users and roles. It is cached until they change, because anonymous callers can
+     * ask for it.
      *
      * @param before the table from before the view was opened
      */
@@ -154,7 +155,7 @@ final class EtcdAuth implements BindableService {
         return known.revision;
     }
 
-    /** Clients that have a password go on without a token when they are told that nobody needs one. */
+    /** When authentication is disabled, etcd's clients recognize the error and continue without a token. */
     private CompletableFuture<AuthenticateResponse> authenticate(Caller caller, AuthenticateRequest request) {
         if (gate.table().mode() == AccessMode.ACCESS_MODE_OFF) {
             throw EtcdErrors.authNotEnabled();
@@ -217,7 +218,7 @@ final class EtcdAuth implements BindableService {
                         AuthUserGrantRoleResponse.newBuilder().setHeader(header).build());
     }
 
-    /** Whoever cannot be named does not exist. */
+    /** A change to an existing user. An invalid name is reported as "not found". */
     private static Consumer<AccountDraft> changeOf(String user, @Nullable String hash, @Nullable String role) {
         return draft -> {
             if (draft.user(user) == null) {

@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 
-/** etcd's cluster service. */
+/** etcd's Cluster service, which lists and changes the members. */
 final class EtcdCluster implements BindableService {
     private final Replica replica;
     private final EtcdHeaders headers;
@@ -118,14 +118,15 @@ final class EtcdCluster implements BindableService {
                         .build());
     }
 
-    /** A member keeps its addresses for as long as it is one. */
+    /** Accepts only the member's current URL, because this API cannot change a member's address. */
     private CompletableFuture<MemberUpdateResponse> memberUpdate(Caller caller, MemberUpdateRequest request) {
         MemberUrls urls = MemberUrls.forCurrentCall(tls);
         MemberAddress member = named(request.getID());
         String url = urls.peer(member.raftEndpoint());
         if (!urls.nameOnly(request.getPeerURLsList(), member.raftEndpoint())) {
             throw EtcdErrors.refused("member \"" + member.name() + "\" is reached at " + url
-                    + " and cannot be moved (expected: that URL; to move it, remove it and add it again)");
+                    + " and its address cannot be changed through etcd's API (expected: that URL; to move"
+                            + " the member, restart it at the new address)");
         }
         return CompletableFuture.completedFuture(MemberUpdateResponse.newBuilder()
                 .setHeader(headers.withoutRevision())
@@ -140,7 +141,7 @@ final class EtcdCluster implements BindableService {
                 .orElseThrow(EtcdErrors::memberNotFound);
     }
 
-    /** The id of a member that this one may not have heard of yet. */
+    /** The id of a member; 0 if this member does not know it yet. */
     private long idOf(String name) {
         return replica.info().members().stream()
                 .filter(member -> member.name().equals(name))

@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** etcd's election service: a line whose first one is elected and shows a value. */
+/** etcd's Election service. Candidates wait in a queue of keys; the first one is the leader, and publishes a value. */
 final class EtcdElections implements BindableService {
     private final Line line;
     private final Quotas quotas;
@@ -77,7 +77,7 @@ final class EtcdElections implements BindableService {
                         .thenCompose(place -> shown(caller, place, request.getValue())));
     }
 
-    /** A lease that stands in the line already may show another value than it did. */
+    /** Updates the value if the lease was already in the queue with a different one. */
     private CompletableFuture<Place> shown(Caller caller, Place place, ByteString value) {
         return place.value().equals(value)
                 ? CompletableFuture.completedFuture(place)
@@ -151,7 +151,7 @@ final class EtcdElections implements BindableService {
         observer.start();
     }
 
-    /** Ends all streams, so that their callers go to another member. */
+    /** Closes all observe streams, so that their clients reconnect to another member. */
     void stop() {
         observers.forEach(ObserveCall::stop);
     }

@@ -9,11 +9,11 @@ import io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Errors as etcd's clients know them. They compare the whole text, so where etcd has an error for a case its status code
- * and text are these exactly, and where it has none the text is our own, with the offending value.
+ * Builds errors in etcd's format. Clients compare the whole text, so where etcd has an error for a case, the status
+ * code and text are exactly etcd's. Other errors have Store's own text, with the offending value.
  */
 final class EtcdErrors {
-    /** Whoever sends it has an error of Store. */
+    /** The trailer that marks a status as a Store error. */
     private static final Metadata.Key<byte[]> DETAILS =
             Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
@@ -130,7 +130,7 @@ final class EtcdErrors {
         return error(REFUSED, "etcdserver: permission is not granted to the role");
     }
 
-    /** What the lock and election services of etcd tell as plain texts, without a code. */
+    /** An error with status {@code UNKNOWN}, as etcd's lock and election services return them. */
     static StatusRuntimeException plain(String text) {
         return error(Status.UNKNOWN, text);
     }
@@ -143,7 +143,7 @@ final class EtcdErrors {
         return error(REFUSED, "etcdserver: " + text);
     }
 
-    /** Any failure in etcd's terms. */
+    /** Translates any failure into an etcd error. */
     static StatusRuntimeException of(Throwable failure) {
         Throwable cause = GrpcErrors.unwrap(failure);
         if (cause instanceof StoreException store) {
@@ -155,7 +155,7 @@ final class EtcdErrors {
         return of(GrpcErrors.fromGrpc(cause));
     }
 
-    /** A status with its trailers, in etcd's terms. */
+    /** Translates a status and its trailers into an etcd error. */
     static StatusRuntimeException of(Status status, @Nullable Metadata trailers) {
         if (trailers == null || !trailers.containsKey(DETAILS)) {
             return status.asRuntimeException();

@@ -4,7 +4,7 @@ import dev.store.raft.Replica;
 import dev.store.raft.ReplicaInfo;
 import dev.store.server.compat.etcd.v3.ResponseHeader;
 
-/** Makes the headers of answers. */
+/** Builds etcd's response headers. */
 final class EtcdHeaders {
     private final Replica replica;
     private final long clusterId;
@@ -17,7 +17,7 @@ final class EtcdHeaders {
         this.memberId = info.memberId();
     }
 
-    /** The header of an answer that is true at a revision. */
+    /** The header of a response that reflects a revision. */
     ResponseHeader at(long revision) {
         return ResponseHeader.newBuilder()
                 .setClusterId(clusterId)
@@ -27,22 +27,22 @@ final class EtcdHeaders {
                 .build();
     }
 
-    /** The term as this member knows it. */
+    /** The Raft term as this member knows it. */
     long term() {
         return replica.term();
     }
 
-    /** The header of an answer about the present. */
+    /** The header with this member's current revision. */
     ResponseHeader now() {
         return at(replica.info().revision());
     }
 
-    /** The header of an answer that is not about keys: etcd names no revision in it. */
+    /** The header of a response that is not about keys, in which etcd sets no revision. */
     ResponseHeader withoutRevision() {
         return at(0);
     }
 
-    /** The header of an answer inside of another: only its revision counts. */
+    /** The header of a response nested in a transaction, which has only the revision. */
     static ResponseHeader inner(long revision) {
         return ResponseHeader.newBuilder().setRevision(revision).build();
     }

@@ -12,11 +12,14 @@ import io.grpc.StatusRuntimeException;
 import java.util.function.BooleanSupplier;
 
 /**
- * What holds for every call of an etcd client: errors go out in etcd's terms, and a call that demands a leader is refused
- * where none is known.
+ * Intercepts every etcd call. It translates errors into etcd's format, and rejects a call that requires a leader while
+ * none is known.
  */
 final class EtcdInterceptor implements ServerInterceptor {
-    /** Set by clients who would rather be told than wait: etcd's {@code WithRequireLeader}. */
+    /**
+     * The header of etcd's {@code WithRequireLeader}, with which a client asks to fail fast instead of waiting for a
+     * leader.
+     */
     static final Metadata.Key<String> HAS_LEADER = Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
     private final BooleanSupplier leaderKnown;

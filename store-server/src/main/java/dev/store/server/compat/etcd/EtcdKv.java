@@ -37,7 +37,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
-/** etcd's key-value service. */
+/** etcd's KV service. */
 final class EtcdKv implements BindableService {
     private static final ReadOptions LINEARIZABLE = ReadOptions.getDefaultInstance();
     private static final ReadOptions SERIALIZABLE = ReadOptions.newBuilder()
@@ -60,7 +60,7 @@ final class EtcdKv implements BindableService {
         this.origin = parts.origin();
     }
 
-    /** The answers of ranges are encoded as they are read. */
+    /** Range responses are encoded while the keys are read. */
     private CompletableFuture<ByteString> range(Caller caller, RangeRequest request) {
         TxnForm.check(request);
         return origin.beforeRead(
@@ -146,7 +146,7 @@ final class EtcdKv implements BindableService {
 
     private CompletableFuture<CompactionResponse> compact(Caller caller, CompactionRequest request) {
         if (request.getRevision() <= 0) {
-            // Nothing lies before the first revision: it is always forgotten already.
+            // There is nothing before revision 1, so that range always counts as compacted.
             throw EtcdErrors.compacted();
         }
         Compact compact =

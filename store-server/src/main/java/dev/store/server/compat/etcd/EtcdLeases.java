@@ -34,12 +34,15 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** etcd's lease service. Times are whole seconds here. */
+/** etcd's Lease service. Its TTLs are in whole seconds. */
 final class EtcdLeases implements BindableService {
-    /** What etcd refuses. */
+    /** etcd rejects a longer TTL. */
     private static final long MAX_TTL_SECONDS = 9_000_000_000L;
 
-    /** Each of them names one lease, and clients send those of all their leases on one stream. */
+    /**
+     * The maximum number of keepalives in flight on a stream. Each names one lease, and a client renews all its leases
+     * on one stream.
+     */
     private static final int KEEP_ALIVES_AT_ONCE = 500;
 
     private static final SecureRandom IDS = new SecureRandom();
@@ -79,9 +82,9 @@ final class EtcdLeases implements BindableService {
     }
 
     /**
-     * Grants a lease; what is shorter or longer than can be is granted for the shortest or longest time, as the answer says.
+     * Grants a lease. The TTL is clamped to Store's minimum and maximum, and the response has the granted TTL.
      *
-     * @param id 0 to have one chosen
+     * @param id 0 to let the member choose an id
      */
     CompletableFuture<CommandResult> grant(Caller caller, long id, long ttlSeconds) {
         long bounded =
@@ -145,8 +148,8 @@ final class EtcdLeases implements BindableService {
         if (!request.getKeys()) {
             return CompletableFuture.completedFuture(response.build());
         }
-        // The leader answered, but the keys come from this member: it must have applied as much.
-        // There are as many as a lease may hold at most.
+        // The TTL came from the leader, but the keys come from this member, so it must have applied the same revision.
+        // The limit on keys per lease bounds the response.
         return parts.reads().large(atLeast(reply.getRevision()), view -> {
             String method = LeaseGrpc.getLeaseTimeToLiveMethod().getFullMethodName();
             guard.requireReadableKeys(caller, method, parts.replica().lease(request.getID()).stream());
@@ -177,7 +180,7 @@ final class EtcdLeases implements BindableService {
         });
     }
 
-    /** A read of what this member has applied, once that is so much. */
+    /** Options for a local read that waits until this member has applied a revision. */
     static ReadOptions atLeast(long revision) {
         return ReadOptions.newBuilder()
                 .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
@@ -192,7 +195,7 @@ final class EtcdLeases implements BindableService {
                 .thenApply(Replies::successful);
     }
 
-    /** Rounded up: a lease of half a second is none of 0, which would mean that there is no such lease. */
+    /** Rounds up, because a TTL of 0 would mean that the lease does not exist. */
     private static long seconds(long ms) {
         return (ms + 999) / 1_000;
     }

@@ -17,7 +17,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.concurrent.CompletableFuture;
 
-/** etcd's lock service. */
+/** etcd's Lock service. */
 final class EtcdLocks implements BindableService {
     private final Line line;
     private final EtcdParts parts;

@@ -39,7 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** etcd's maintenance service. */
+/** etcd's Maintenance service. */
 final class EtcdMaintenance implements BindableService {
     private static final Logger LOG = LoggerFactory.getLogger(EtcdMaintenance.class);
     private static final ReadOptions LOCAL = ReadOptions.newBuilder()
@@ -77,7 +77,10 @@ final class EtcdMaintenance implements BindableService {
                 .bound();
     }
 
-    /** Reports {@code NOSPACE} while this member's disk is full. The alarm ends by itself, so there is none to deactivate. */
+    /**
+     * Reports {@code NOSPACE} while this member's disk is full. The alarm clears by itself, so deactivating it does
+     * nothing.
+     */
     private CompletableFuture<AlarmResponse> alarm(Caller caller, AlarmRequest request) {
         if (request.getAction() == AlarmAction.ACTIVATE) {
             throw EtcdErrors.refused("action: ACTIVATE (expected: GET or DEACTIVATE; alarms cannot be raised here)");
@@ -107,7 +110,7 @@ final class EtcdMaintenance implements BindableService {
         return status();
     }
 
-    /** Of this member, so it is there at once. */
+    /** The status of this member. It needs no network call, so it is available at once. */
     CompletableFuture<StatusResponse> status() {
         return replica.localCalls().status().thenApply(status -> {
             ReplicaInfo info = replica.info();
@@ -121,8 +124,8 @@ final class EtcdMaintenance implements BindableService {
                     // Only the disk limits the database.
                     .setDbSizeQuota(size + status.getStorage().getFreeBytes())
                     .setDbSize(size)
-                    // Not known before the first file of the database is written, when nothing can be given back
-                    // either.
+                    // The live size is unknown until RocksDB has written its first file. Until then there is no space
+                    // to reclaim either.
                     .setDbSizeInUse(live == 0 ? size : Math.min(live, size))
                     .setLeader(leader(info))
                     .setRaftIndex(status.getLog().getCommittedIndex())
@@ -147,9 +150,9 @@ final class EtcdMaintenance implements BindableService {
                 .orElse(0);
     }
 
-    /** Does nothing: RocksDB gives space back by itself, all the time. */
+    /** Does nothing, because RocksDB reclaims space continuously. */
     private CompletableFuture<DefragmentResponse> defragment(Caller caller, DefragmentRequest request) {
-        LOG.info("defragmentation was asked for: nothing to do, the storage gives space back by itself");
+        LOG.info("ignoring a defragmentation request: the storage engine reclaims space automatically");
         return CompletableFuture.completedFuture(DefragmentResponse.newBuilder()
                 .setHeader(headers.withoutRevision())
                 .build());
@@ -171,7 +174,7 @@ final class EtcdMaintenance implements BindableService {
                 .build());
     }
 
-    /** Half of the bits, mixed with the others. */
+    /** Folds Store's 64-bit hash into etcd's 32 bits. */
     private static int hash(KeyspaceView view, long revision) {
         return Long.hashCode(view.hash(revision).hash());
     }

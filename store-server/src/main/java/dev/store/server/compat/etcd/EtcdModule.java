@@ -19,17 +19,17 @@ import io.grpc.ServerInterceptor;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** etcd's protocol. */
+/** The server module that serves etcd's v3 API. */
 public final class EtcdModule implements ServerModule {
-    /** The version of the protocol that is spoken: clients decide by it what they may ask for. */
+    /** The etcd version that Store reports. Clients use it to decide which features to use. */
     public static final String VERSION = "3.7.5";
 
-    /** The version that all members of a cluster of etcd of that version agree on. */
+    /** The cluster version that an etcd cluster of {@link #VERSION} reports. */
     public static final String CLUSTER_VERSION = "3.7.0";
 
     private volatile @Nullable Open open;
 
-    /** What has callers that wait or follow something, and what knows the state of the member. */
+    /** The services that have long-running calls, and the one that reports the member's status. */
     private record Open(EtcdWatch watch, Line line, EtcdElections elections, EtcdMaintenance maintenance) {}
 
     @Override
@@ -75,7 +75,7 @@ public final class EtcdModule implements ServerModule {
                         + "\",\"storage\":\"" + CLUSTER_VERSION + "\"}"));
     }
 
-    /** In etcd's own names, for its dashboards and alerts. */
+    /** Adds metrics under etcd's names, for existing dashboards and alerts. */
     @Override
     public void measure(Figures figures) {
         Open known = open;

@@ -5,9 +5,9 @@ import dev.store.server.core.grpc.Reads;
 import java.util.concurrent.Executor;
 
 /**
- * What the services of this protocol are made of.
+ * The collaborators that all etcd services share.
  *
- * @param executor runs what waits for others, never for long at a time
+ * @param executor runs the short tasks of streams and of waiting calls
  */
 record EtcdParts(
         Replica replica, Reads reads, EtcdHeaders headers, Origin origin, UpgradeGate upgrade, Executor executor) {}

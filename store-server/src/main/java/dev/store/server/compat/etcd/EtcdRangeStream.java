@@ -51,7 +51,7 @@ final class EtcdRangeStream extends AnswerStream<RangeStreamResponse> {
         }
     }
 
-    /** Starts to send. The member must be as up to date as the request demands. */
+    /** Starts to send. The member must be as up to date as the request requires. */
     void start() {
         started = true;
         wake();
@@ -72,7 +72,7 @@ final class EtcdRangeStream extends AnswerStream<RangeStreamResponse> {
             complete(response);
         } else {
             call().onNext(response);
-            // One chunk for each turn, so that other reads get the thread in between.
+            // One chunk per run, so that other reads get the thread in between.
             wake();
         }
     }

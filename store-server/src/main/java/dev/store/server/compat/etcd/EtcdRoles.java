@@ -104,7 +104,7 @@ final class EtcdRoles {
         return role == null ? null : role.content().getGrantsList();
     }
 
-    /** Those that some user has. */
+    /** The built-in roles that at least one user has, except for the administrator role. */
     private static Set<String> builtInOnes(AccountView view) {
         TreeSet<String> roles = new TreeSet<>();
         view.users().forEach(user -> roles.addAll(user.content().getRolesList()));
@@ -184,7 +184,7 @@ final class EtcdRoles {
                         .build());
     }
 
-    /** Whatever cannot be named does not exist. */
+    /** A change to an existing role. An invalid name is reported as "not found". */
     private static Consumer<AccountDraft> changeOf(String name, java.util.function.UnaryOperator<List<Grant>> grants) {
         if (BuiltInRoles.all().containsKey(name)) {
             throw EtcdErrors.invalidManagement();

@@ -18,7 +18,7 @@ import dev.store.server.core.grpc.Gate;
 import dev.store.server.core.grpc.Rule;
 import java.util.function.Function;
 
-/** Which rights calls of etcd's protocol need: those of the same calls of Store's own. */
+/** The permissions that etcd's methods require. They are the same as for the equivalent {@code store.v1} methods. */
 final class EtcdRules {
     private static final AccessKind KEYS = AccessKind.ACCESS_KIND_KEYS;
 
@@ -68,22 +68,22 @@ final class EtcdRules {
         rights.demand(Demand.read(KEYS, namespace, NameSpan.of(KeySelection.of(key, end))));
     }
 
-    /** To stand in a line, whose keys begin with its name. */
+    /** Joining the queue of a lock or election needs write permission on the prefix of its name. */
     static <Q> Rule<Q> stand(Function<Q, ByteString> name) {
         return Rule.write(KEYS, request -> NameSpan.prefix(Line.prefix(name.apply(request))));
     }
 
-    /** To see who is first in a line. */
+    /** Reading the leader of an election needs read permission on the prefix of its name. */
     static <Q> Rule<Q> look(Function<Q, ByteString> name) {
         return Rule.read(KEYS, request -> NameSpan.prefix(Line.prefix(name.apply(request))));
     }
 
-    /** To change a key. */
+    /** Write permission on one key. */
     static <Q> Rule<Q> write(Function<Q, ByteString> key) {
         return Rule.write(KEYS, request -> NameSpan.of(key.apply(request)));
     }
 
-    /** To see a user, which everybody may see of itself. */
+    /** Reading a user needs read permission on access control, unless the caller is that user. */
     static <Q> Rule<Q> ofSelf(Function<Q, String> user) {
         return Rule.shows((rights, caller, request) -> {
             if (caller.principal().isEmpty() || !caller.principal().equals(user.apply(request))) {
@@ -94,7 +94,7 @@ final class EtcdRules {
         });
     }
 
-    /** To see a role, which everybody may see who has it. */
+    /** Reading a role needs read permission on access control, unless the caller has that role. */
     static <Q> Rule<Q> ofOwnRole(Gate gate, Function<Q, String> role) {
         return Rule.shows((rights, caller, request) -> {
             if (!gate.table().rolesOf(caller).contains(role.apply(request))) {
@@ -105,7 +105,7 @@ final class EtcdRules {
         });
     }
 
-    /** To look after members, snapshots and history. */
+    /** The permission to manage the cluster: members, snapshots and compaction. */
     static <Q> Rule<Q> manage() {
         return Rule.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE);
     }

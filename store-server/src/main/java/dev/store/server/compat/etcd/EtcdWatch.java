@@ -8,7 +8,7 @@ import dev.store.server.core.watch.WatchLimits;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 
-/** etcd's watch service. */
+/** etcd's Watch service. */
 final class EtcdWatch implements BindableService {
     private final WatchBinding<WatchRequest> binding;
 
@@ -28,7 +28,7 @@ final class EtcdWatch implements BindableService {
         return binding.definition();
     }
 
-    /** Ends all streams once what was announced before has been written. */
+    /** Closes all streams after their pending events have been written. */
     void stop() {
         binding.stop();
     }

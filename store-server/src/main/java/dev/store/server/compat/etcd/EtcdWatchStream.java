@@ -27,8 +27,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * One stream of an etcd client with its watches. Like the stream of Store's own watch service it lives in one pump;
- * what it says, and when, is etcd's.
+ * One etcd watch stream, with all its watches. Like the stream of Store's own watch service, it runs in a single pump.
+ * The content and the timing of its responses follow etcd.
  */
 final class EtcdWatchStream extends WatchPump<WatchRequest> {
     private final Caller caller;
@@ -40,10 +40,10 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
     private final EventHeads heads;
     private long nextId;
 
-    /** What all streams share. */
+    /** The collaborators that all streams share. */
     record Parts(Replica replica, WatchHub hub, WatchLimits limits, EtcdHeaders headers, Origin origin) {}
 
-    /** One watch, and what its client must still be told or is not to be told. */
+    /** One watch, with the state that decides which responses its client gets. */
     private static final class Watching {
         final OpenWatch open;
         final WatchSpec spec;
@@ -72,7 +72,7 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
         this.heads = new EventHeads(parts.headers);
     }
 
-    /** Takes the first request once there is a revision to watch from. */
+    /** Accepts the first request once the keyspace has a revision to watch from. */
     @Override
     public void start() {
         listen();
@@ -115,7 +115,7 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
         watching.open.readable();
         if (output instanceof WatchOutput.Created created) {
             watching.created = true;
-            // The client goes on from the revision after this one if it asked for no other.
+            // A client that gave no start revision resumes at the revision after this one.
             long revision = watching.spec.startRevision() == 0 ? created.startRevision() - 1 : created.revision();
             call().onNext(frame(response(id, revision).setCreated(true)));
             progress.sent(id, Math.min(revision, created.startRevision() - 1));
@@ -148,7 +148,10 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
         }
     }
 
-    /** The hub has ended a watch. One that can go on elsewhere ends the stream: clients then resume all of it. */
+    /**
+     * Handles a watch that the hub has cancelled. If another member could serve it, the stream is closed, so that the
+     * client resumes all its watches.
+     */
     private void canceledByHub(Watching watching, WatchOutput.Canceled end) {
         long id = watching.open.id();
         if (end.code().retryable()) {
@@ -175,7 +178,7 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
         progress.dropRequests();
     }
 
-    /** As in etcd, watches go on after the client has sent its last request. */
+    /** As in etcd, watches continue after the client has half-closed the stream. */
     @Override
     protected boolean endsAfterLastRequest() {
         return watches.isEmpty();
@@ -187,7 +190,7 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
             case CREATE_REQUEST -> create(request.getCreateRequest());
             case CANCEL_REQUEST -> cancelWatch(request.getCancelRequest().getWatchId());
             case PROGRESS_REQUEST -> askProgress();
-            // As in etcd: a request of a kind that a later client may know is passed over.
+            // As in etcd, a request of an unknown type, which a newer client may send, is ignored.
             case REQUESTUNION_NOT_SET -> {}
         }
     }
@@ -247,7 +250,7 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
         }
     }
 
-    /** A watch that cannot be is said to be created and canceled at once. */
+    /** As in etcd, a rejected watch gets one response with both {@code created} and {@code canceled} set. */
     private void refuse(String reason) {
         answer(frame(response(StreamProgress.NO_WATCH, parts.replica.info().revision())
                 .setCreated(true)
@@ -255,7 +258,7 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
                 .setCancelReason(reason)));
     }
 
-    /** Unknown ones are passed over: the client may not know yet that the watch has ended. */
+    /** Ignores an unknown id, because the client may not know yet that the watch was cancelled. */
     private void cancelWatch(long id) {
         if (forget(id)) {
             answer(frame(response(id, parts.replica.info().revision()).setCanceled(true)));
@@ -291,7 +294,11 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
         answerProgress(this::answer);
     }
 
-    /** @param out writes at once while the pump writes, and queues the response while it takes requests */
+    /**
+     * Sends the progress notifications that are ready.
+     *
+     * @param out writes at once while the pump writes, and queues the response while the pump handles requests
+     */
     private void answerProgress(Consumer<WatchFrame> out) {
         if (reserved() == null) {
             progress.answer((watchId, revision) -> out.accept(frame(response(watchId, revision))));

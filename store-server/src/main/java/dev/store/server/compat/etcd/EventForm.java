@@ -12,7 +12,7 @@ import dev.store.server.compat.etcd.v3.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Events in etcd's form. */
+/** Encodes watch events in etcd's format. */
 final class EventForm {
     static final EventEncoding ENCODING = EventForm::encode;
 
@@ -56,12 +56,12 @@ final class EventForm {
         return EncodedList.of(stripped);
     }
 
-    /** An event that the hub has encoded in Store's own form. */
+    /** Decodes an event that the hub has encoded in Store's own format. */
     static dev.store.api.v1.Event decoded(ByteString encodedEvent) {
         try {
             return dev.store.api.v1.Event.parseFrom(encodedEvent);
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("the hub encoded an event that is none", e);
+            throw new IllegalStateException("the watch hub returned an invalid event", e);
         }
     }
 }

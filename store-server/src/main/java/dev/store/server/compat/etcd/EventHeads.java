@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * Encodes what stands before the events of a watch response. An event goes to all watches of a stream one after the other,
- * and the header is the same for all of them. For one thread at a time.
+ * Encodes the fields that precede the events in a watch response. An event goes to all watches of a stream in a row
+ * with the same header, so the last header is cached. Not thread-safe.
  */
 final class EventHeads {
     private final EtcdHeaders headers;
@@ -20,7 +20,7 @@ final class EventHeads {
         this.headers = headers;
     }
 
-    /** Header, watch id and whether more of the same revision follows. */
+    /** Encodes the header, the watch id and the fragment flag. */
     byte[] of(long watchId, long atRevision, boolean fragment) {
         byte[] common = header(atRevision);
         int size = common.length
@@ -39,7 +39,7 @@ final class EventHeads {
             out.checkNoSpaceLeft();
             return head;
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot happen in memory", e);
+            throw new UncheckedIOException("writing to memory failed", e);
         }
     }
 

@@ -10,20 +10,20 @@ import dev.store.raft.keyspace.ScopedKey;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
-/** What etcd's pair of key and range end means. */
+/** Translates etcd's pair of {@code key} and {@code range_end} into Store's key selectors and ranges. */
 final class KeySelection {
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
 
     private static final ByteString LAST_KEY = ByteString.fromHex("ff".repeat(Limits.KEY_BYTES));
 
-    /** Holds no key that can exist, since no key is empty. */
+    /** Selects nothing, because no key is empty. */
     private static final KeySelector NOTHING =
             KeySelector.newBuilder().setSpan(KeySpan.newBuilder().setEnd(ZERO)).build();
 
     private KeySelection() {}
 
-    /** The keys that are meant; an end that does not lie behind the key is no error in etcd, but no key either. */
+    /** The selected keys. As in etcd, an end that is not after the key selects nothing and is not an error. */
     static KeySelector of(ByteString key, ByteString rangeEnd) {
         if (rangeEnd.isEmpty()) {
             return KeySelector.newBuilder().setKey(key).build();
@@ -50,7 +50,7 @@ final class KeySelection {
         return prefix.equals(LAST_KEY) ? null : KeyRange.successor(prefix);
     }
 
-    /** The same as scoped keys. */
+    /** The same selection as a range of scoped keys. */
     static KeyRange range(ByteString key, ByteString rangeEnd) {
         return Requests.range(ScopedKey.DEFAULT_NAMESPACE, of(key, rangeEnd));
     }
@@ -62,7 +62,7 @@ final class KeySelection {
                 KeySelector.newBuilder().setPrefix(prefix).build());
     }
 
-    /** Whether no key can be meant. */
+    /** Whether the range is empty because its end is not after its key. */
     static boolean isEmpty(ByteString key, ByteString rangeEnd) {
         return !rangeEnd.isEmpty() && !rangeEnd.equals(ZERO) && ORDER.compare(key, rangeEnd) >= 0;
     }

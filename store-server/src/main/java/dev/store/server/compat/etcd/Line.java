@@ -25,12 +25,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lines of keys with one prefix, of which the oldest has the lock or is elected: what etcd's client library makes of the
- * plain keyspace (clientv3/concurrency), so that its users stand in the same lines as those who call the services. The key
- * is the prefix with the lease in hexadecimal.
+ * The wait queues of etcd's locks and elections. A queue is a set of keys with one prefix, and the key with the lowest
+ * create revision holds the lock or is the leader. Each key is the prefix followed by a lease id in hexadecimal.
+ *
+ * <p>etcd's client library (clientv3/concurrency) uses the same layout on plain keys, so its users share a queue with
+ * the callers of the Lock and Election services.
  */
 final class Line {
-    /** What etcd gives a session that names no lease. */
+    /** The TTL that etcd grants if a request names no lease. */
     private static final long OWN_LEASE_SECONDS = 60;
 
     private final EtcdParts parts;
@@ -44,13 +46,14 @@ final class Line {
     }
 
     /**
-     * A place in a line.
+     * A position in a queue.
      *
-     * @param prefix what the keys of the line start with
-     * @param madeAt revision at which the key was made
-     * @param revision revision at which the place was known
-     * @param value the value that the key had already, or the one it was given
-     * @param alone whether nobody else was in the line at that revision; if not, that is to be looked for
+     * @param prefix the prefix of the queue's keys
+     * @param madeAt the create revision of the key
+     * @param revision the revision at which the position was read
+     * @param value the key's existing value, or the value that it was created with
+     * @param alone whether the queue was known to have no other key at that revision; if not, the caller must read the
+     *     queue
      */
     record Place(
             ByteString prefix,
@@ -62,10 +65,10 @@ final class Line {
             boolean alone) {}
 
     /**
-     * What a view shows of a line.
+     * The state of a position at one revision.
      *
-     * @param before the key that is the youngest of those before the place; null if it is first
-     * @param there whether the place is still there
+     * @param before the key directly ahead in the queue; null if the position is first
+     * @param there whether the position's key still exists
      */
     record Sight(long revision, boolean there, @Nullable ByteString before) {}
 
@@ -77,7 +80,9 @@ final class Line {
         return name.concat(ByteString.copyFromUtf8("/"));
     }
 
-    /** Makes the key of a lease in a line, or finds it there. A lease of 0 has one granted. */
+    /**
+     * Joins a queue by creating the lease's key, or finds the key if it exists. For lease 0, a new lease is granted.
+     */
     CompletableFuture<Place> enter(Caller caller, ByteString prefix, long lease, ByteString value) {
         if (lease < 0) {
             throw EtcdErrors.leaseNotFound();
@@ -95,7 +100,8 @@ final class Line {
                 .addOtherwise(TxnOp.newBuilder()
                         .setRange(Range.newBuilder()
                                 .setKeys(KeySelector.newBuilder().setKey(key))));
-        // Whoever finds the line empty needs no second look, for which a follower would first have to apply the entry.
+        // If the queue is empty, no second read is needed. On a follower, that read would have to wait until the entry
+        // is applied.
         Txn.Builder txn = Txn.newBuilder()
                 .addCompares(TxnForm.noneOf(prefix))
                 .addThen(put)
@@ -116,14 +122,14 @@ final class Line {
         });
     }
 
-    /** Gives another value to a place; false if it is not there any more. */
+    /** Sets the value of a position's key. The transaction does not succeed if the key no longer exists. */
     CompletableFuture<CommandResult> show(Caller caller, ByteString key, long madeAt, long lease, ByteString value) {
         return commit(
                 caller,
                 Txn.newBuilder().addCompares(TxnForm.madeAt(key, madeAt)).addThen(putOp(key, lease, value)));
     }
 
-    /** Leaves a place if it is there. */
+    /** Leaves a queue by deleting the key, if it still has this create revision. */
     CompletableFuture<CommandResult> leave(Caller caller, ByteString key, long madeAt) {
         return commit(
                 caller,
@@ -134,7 +140,7 @@ final class Line {
                                         .setKeys(KeySelector.newBuilder().setKey(key)))));
     }
 
-    /** Looks who stands before a place, as soon as this member has applied a revision. */
+    /** Finds the key ahead of a position, once this member has applied a revision. */
     CompletableFuture<Sight> look(Place place, long atLeastRevision) {
         return parts.reads().large(EtcdLeases.atLeast(atLeastRevision), view -> sight(view, place));
     }
@@ -158,12 +164,12 @@ final class Line {
         return new Sight(view.revision(), there, before);
     }
 
-    /** Takes in a call that may wait. */
+    /** Registers a call that may wait; fails if too many calls are waiting. */
     void admit(LineCall<?> call) {
         if (waiting.size() >= Limits.LOCK_WAITS_PER_MEMBER) {
             throw new StoreException(
                     ErrorCode.OVERLOADED,
-                    "calls that wait: " + waiting.size() + " (expected: fewer than " + Limits.LOCK_WAITS_PER_MEMBER
+                    "waiting lock and election calls: " + waiting.size() + " (expected: fewer than " + Limits.LOCK_WAITS_PER_MEMBER
                             + ")");
         }
         waiting.add(call);
@@ -176,13 +182,16 @@ final class Line {
         waiting.remove(call);
     }
 
-    /** Ends all calls that wait; their keys stay, so that they find them again when they ask another member. */
+    /**
+     * Fails all waiting calls at shutdown. Their keys stay, so clients keep their positions when they retry on another
+     * member.
+     */
     void stop() {
         stopped = true;
         endAll();
     }
 
-    /** Ends all calls that wait now; later ones may wait again. */
+    /** Fails the calls that are waiting now. Later calls may wait again. */
     void endAll() {
         waiting.forEach(LineCall::stop);
     }

@@ -15,11 +15,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that takes a place in a line and is answered when it is the first. It waits for nothing but the key right before
- * its own, so that one is woken at a time; and for its own, which goes with its lease. When its caller gives up, it leaves
- * the line.
+ * A {@code Lock} or {@code Campaign} call, which joins a queue and gets its response when it is first.
  *
- * @param <R> the answer
+ * <p>It watches only the key directly ahead, so that a release wakes one waiter at a time, and its own key, which is
+ * deleted when its lease expires. A cancelled call leaves the queue.
+ *
+ * @param <R> the response
  */
 final class LineCall<R> {
     private final Caller caller;
@@ -32,10 +33,10 @@ final class LineCall<R> {
     private volatile @Nullable DeletionWait wait;
 
     /**
-     * Makes the call; {@link #start} starts it.
+     * Creates the call; {@link #start} starts it.
      *
-     * @param answer makes the answer of the place and the revision at which it was the first
-     * @param whenLost what to say if the key is deleted while the call waits
+     * @param answer builds the response from the position and the revision at which it was first
+     * @param whenLost the error text if the key is deleted while the call waits
      */
     LineCall(
             Caller caller,
@@ -50,7 +51,7 @@ final class LineCall<R> {
         this.whenLost = whenLost;
     }
 
-    /** Waits in the line that some work enters. */
+    /** Joins the queue with the given function, and waits. */
     void start(Function<Line, CompletableFuture<Place>> enter) {
         call.setOnCancelHandler(this::givenUp);
         step(() -> {
@@ -107,7 +108,7 @@ final class LineCall<R> {
         return Requests.key(ScopedKey.DEFAULT_NAMESPACE, key);
     }
 
-    /** The caller waits no more: it must not be given what it does not know of. */
+    /** The client has cancelled the call, so it must not acquire a lock that it would not know of. */
     private void givenUp() {
         Place place = taken;
         if (end() && place != null) {
@@ -116,18 +117,18 @@ final class LineCall<R> {
     }
 
     private void leave(Place place) {
-        // Where this fails, the lease still ends.
+        // If this fails, the key is still deleted when its lease expires.
         var unused = line.leave(caller, place.key(), place.madeAt());
     }
 
-    /** This member stops: the caller finds its place again when it asks another one. */
+    /** Fails the call at shutdown. The client keeps its position when it retries on another member. */
     void stop() {
         if (end()) {
             call.onError(EtcdErrors.stopped());
         }
     }
 
-    /** Whoever is told of an error does not know of its place, and must not keep others waiting by it. */
+    /** A client that gets an error does not know its key, so the key is deleted to keep it from blocking others. */
     private void fail(Throwable failure) {
         Place place = taken;
         if (end()) {

@@ -62,7 +62,7 @@ final class MemberUrls {
         return (mode.dials() ? "https://" : "http://") + endpoint;
     }
 
-    /** Whether the URLs are just the one of a Raft endpoint. */
+    /** Whether the list consists of exactly the URL of this Raft endpoint. */
     boolean nameOnly(List<String> urls, String endpoint) {
         return urls.equals(List.of("http://" + endpoint))
                 || (allowsHttps() && urls.equals(List.of("https://" + endpoint)));
@@ -73,7 +73,7 @@ final class MemberUrls {
         return mode != TlsMode.OFF;
     }
 
-    /** The member that is to be added. */
+    /** Parses the peer URL of a member that is to be added. */
     AddLearnerChange parse(List<String> urls) {
         if (urls.size() != 1) {
             throw invalid(String.join(",", urls));

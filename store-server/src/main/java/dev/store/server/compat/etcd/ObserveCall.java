@@ -26,8 +26,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells who is elected: the present one, then each change of it in order. Keeps the line in memory, as far as it was told of
- * it, and writes as fast as the caller takes it; what the caller does not take waits in the watcher, which bounds it.
+ * One {@code Observe} call, which streams the current leader of an election and then each change, in order.
+ *
+ * <p>It keeps a copy of the candidates in memory, and writes only as fast as the client reads (backpressure). Unread
+ * events wait in the watcher, whose buffer is bounded.
  */
 final class ObserveCall extends AnswerStream<LeaderResponse> {
     private static final int OUTPUT_BYTES = 64 * 1024;
@@ -35,7 +37,7 @@ final class ObserveCall extends AnswerStream<LeaderResponse> {
     private final EtcdParts parts;
     private final KeyRange range;
 
-    /** Whether the line was read; from then on only the pump touches what follows. */
+    /** Whether the candidates have been read. From then on, only the pump touches the following fields. */
     private volatile boolean loaded;
 
     private final Map<ByteString, KeyValue> candidates = new HashMap<>();
@@ -65,7 +67,7 @@ final class ObserveCall extends AnswerStream<LeaderResponse> {
         });
     }
 
-    /** The node stops, or is cut off. */
+    /** Fails the call because the node is stopping or is cut off from the cluster. */
     void stop() {
         fail(EtcdErrors.stopped());
     }
@@ -90,7 +92,7 @@ final class ObserveCall extends AnswerStream<LeaderResponse> {
         if (candidates.size() > Limits.LOCK_QUEUE) {
             throw new StoreException(
                     ErrorCode.RESULT_TOO_LARGE,
-                    "candidates: more than " + Limits.LOCK_QUEUE + " (expected: at most that, to be observed)");
+                    "candidates: more than " + Limits.LOCK_QUEUE + " (expected: at most that many in an observed election)");
         }
     }
 
@@ -136,7 +138,7 @@ final class ObserveCall extends AnswerStream<LeaderResponse> {
         }
     }
 
-    /** Tells the first of the line, unless it was told; that there is none is not told. */
+    /** Sends the leader if it has changed. Nothing is sent while there is no leader. */
     private void tell() {
         KeyValue first = candidates.values().stream()
                 .min(Comparator.comparingLong(KeyValue::getCreateRevision))

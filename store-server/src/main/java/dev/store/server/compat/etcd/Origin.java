@@ -14,11 +14,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Sees to it that there is a first revision before anything else is read or made by this protocol. A keyspace that nobody
- * has written to is at revision 0, which an etcd client takes for "none": Kubernetes refuses it, and the library's locks,
- * which wait for keys made before their own, would take a key made at revision 1 for one with no bound. etcd begins at 1 and
- * makes its first key at 2. So a mark is put among the records, which ordinary ranges do not show, and all revisions are
- * the same in both protocols.
+ * Makes sure that the keyspace has reached revision 1 before any etcd call reads or writes.
+ *
+ * <p>A new keyspace is at revision 0, which etcd's clients take for "none". Kubernetes rejects it. The client library's
+ * locks wait for keys up to the revision before their own, so a key created at revision 1 would wait without a bound.
+ * etcd itself starts at revision 1 and creates its first key at 2. So this class writes a sentinel among the internal
+ * keys, which ordinary ranges do not show. Revisions are then the same in both protocols.
  */
 final class Origin {
     private static final ByteString KEY = RecordKey.of(RecordKind.ORIGIN);
@@ -33,7 +34,7 @@ final class Origin {
         this.reads = reads;
     }
 
-    /** Does something as soon as the keyspace has a revision. */
+    /** Runs an action once the keyspace has a revision. */
     <T> CompletableFuture<T> before(Supplier<CompletableFuture<T>> work) {
         if (!seen) {
             seen = replica.info().revision() > 0;
@@ -41,7 +42,10 @@ final class Origin {
         return seen ? work.get() : mark().thenCompose(marked -> work.get());
     }
 
-    /** The same for a read. A serializable read must work without a quorum, so it reports revision 0 if the mark cannot be written. */
+    /**
+     * Runs a read once the keyspace has a revision. A serializable read must work without a quorum, so it reports
+     * revision 0 if the sentinel cannot be written.
+     */
     <T> CompletableFuture<T> beforeRead(boolean serializable, Supplier<CompletableFuture<T>> read) {
         if (!serializable || seen) {
             return before(read);
@@ -52,7 +56,7 @@ final class Origin {
                 .thenCompose(marked -> read.get());
     }
 
-    /** Completes when this member shows a revision. */
+    /** Writes the sentinel, and completes when this member has applied it. */
     private CompletableFuture<Void> mark() {
         return replica.propose(RecordCommand.by(Caller.job("etcd"))
                         .whenMissing(KEY)

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Changes of the membership that wait for their turn. etcd takes one after the other, so its clients do not ask again;
- * Ratis refuses a change while another is under way, also while the last one that was answered is still being finished.
+ * Retries membership changes while another one is in progress. etcd queues such changes, so its clients do not retry.
+ * Ratis rejects a change while another is in progress, which can last beyond the response to that change.
  */
 final class PatientChanges {
     private static final long RETRY_MS = 200;
@@ -30,7 +30,7 @@ final class PatientChanges {
         this.timer = timer;
     }
 
-    /** Makes a change as soon as no other is under way. */
+    /** Makes a change as soon as no other is in progress. */
     CompletableFuture<Void> whenFree(MembershipChange change) {
         return patiently(change, BUSY);
     }

@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Grants as etcd's permissions: to read and write keys of one namespace. Other grants of a role are not shown, and stay as they are
- * when a permission is changed.
+ * Converts between Store's grants and etcd's permissions, which cover only reading and writing the keys of one
+ * namespace. The other grants of a role are not shown, and are kept when a permission changes.
  */
 final class Permissions {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
@@ -30,7 +30,7 @@ final class Permissions {
 
     private Permissions() {}
 
-    /** What a role may do with keys, in their order. */
+    /** The key permissions of a role, in key order. */
     static List<Permission> of(List<Grant> grants) {
         Map<NameSpan, Set<AccessAction>> actions = new TreeMap<>(BY_KEY);
         for (Grant grant : grants) {
@@ -57,7 +57,7 @@ final class Permissions {
         return permissions;
     }
 
-    /** The grants after a permission was given, in place of one for the same keys. */
+    /** The grants with a permission added. It replaces an existing permission for the same keys. */
     static List<Grant> with(List<Grant> grants, Permission permission) {
         List<Grant> after = without(grants, permission.getKey(), permission.getRangeEnd());
         Grant.Builder grant = Grant.newBuilder().setKind(AccessKind.ACCESS_KIND_KEYS);
@@ -73,7 +73,7 @@ final class Permissions {
         return after;
     }
 
-    /** The grants after a permission for just these keys was taken away; as many as before if there was none. */
+    /** The grants without the permission for exactly these keys; unchanged if there is no such permission. */
     static List<Grant> without(List<Grant> grants, ByteString key, ByteString rangeEnd) {
         NameSpan span = NameSpan.of(KeySelection.of(start(key, rangeEnd), rangeEnd));
         List<Grant> after = new ArrayList<>(grants);
@@ -81,7 +81,7 @@ final class Permissions {
         return after;
     }
 
-    /** The least key is a zero byte, by which etcd's clients mean all. */
+    /** etcd's clients start a range at a zero byte to mean "from the first key". */
     private static ByteString start(ByteString key, ByteString rangeEnd) {
         return key.equals(ZERO) && !rangeEnd.isEmpty() ? ByteString.EMPTY : key;
     }

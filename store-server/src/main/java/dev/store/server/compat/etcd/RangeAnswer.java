@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A {@link RangeResponse} that is encoded while it is read: a list of a thousand keys costs one copy of its bytes, and no
- * message for each key.
+ * Encodes a {@link RangeResponse} while the keys are read. A large result then costs one copy of its bytes, and no
+ * message object for each key.
  */
 final class RangeAnswer {
     private static final int FIRST_BYTES = 512;
@@ -49,17 +49,17 @@ final class RangeAnswer {
             writeNumber(KeyValue.LEASE_FIELD_NUMBER, found.leaseId());
             endFullSegment();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot happen in memory", e);
+            throw new UncheckedIOException("writing to memory failed", e);
         }
     }
 
-    /** Adds an entry that is a message already. */
+    /** Adds an entry that is already a message. */
     void add(KeyValue entry) {
         try {
             out.writeMessage(RangeResponse.KVS_FIELD_NUMBER, entry);
             endFullSegment();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot happen in memory", e);
+            throw new UncheckedIOException("writing to memory failed", e);
         }
     }
 
@@ -77,10 +77,10 @@ final class RangeAnswer {
     }
 
     /**
-     * Ends the answer. The header comes last in it: the order of fields is free (protobuf, "Encoding", "Field order").
+     * Finishes the response. The header comes last, which protobuf allows (see "Field order" in its encoding guide).
      *
      * @param more whether the limit left entries out
-     * @param count all keys of the range
+     * @param count the number of all keys in the range
      */
     ByteString done(ResponseHeader header, boolean more, long count) {
         try {
@@ -92,7 +92,7 @@ final class RangeAnswer {
             endSegment();
             return ByteString.copyFrom(segments);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot happen in memory", e);
+            throw new UncheckedIOException("writing to memory failed", e);
         }
     }
 

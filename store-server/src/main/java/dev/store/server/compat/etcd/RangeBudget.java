@@ -30,8 +30,9 @@ final class RangeBudget implements AutoCloseable {
     }
 
     /**
-     * The budget for a caller's request. Twice the share of unread responses is at most a quarter of the heap and half of the
-     * socket buffers. A request from the JSON gateway has a route; its response is copied several times, so it gets no more than a page.
+     * The budget for a caller's request. Twice the memory budget for unread responses is at most a quarter of the heap
+     * and half of the socket buffers. A request from the JSON gateway has a route; its response is copied several
+     * times, so it gets no more than a page.
      */
     static RangeBudget of(Caller caller) {
         long available = caller.route().isEmpty() ? 2 * AnswerMemory.ofProcess().maxBytes() : 0;
@@ -39,7 +40,7 @@ final class RangeBudget implements AutoCloseable {
         return new RangeBudget(Limits.ETCD_RANGE_BYTES, maxBytes, OVERSIZED);
     }
 
-    /** Whether so many more bytes fit into one page of a range that the client pages through. */
+    /** Whether this many more bytes fit into one page of a range that the client pages through. */
     boolean fitsPage(long more) {
         return bytes + more <= pageBytes;
     }

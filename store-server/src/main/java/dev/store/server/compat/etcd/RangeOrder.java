@@ -58,7 +58,7 @@ final class RangeOrder {
         return (request.getSortOrder() == SortOrder.DESCEND ? order.reversed() : order).thenComparing(BY_KEY);
     }
 
-    /** The entry as the response has it. */
+    /** The entry as it appears in the response. */
     static KeyValue shown(RangeRequest request, KeyValue entry) {
         return request.getKeysOnly() ? entry.toBuilder().clearValue().build() : entry;
     }

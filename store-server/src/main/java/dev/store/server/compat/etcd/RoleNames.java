@@ -3,9 +3,9 @@ package dev.store.server.compat.etcd;
 import dev.store.raft.access.BuiltInRoles;
 import java.util.List;
 
-/** Names of roles: etcd's root may do everything, as an administrator may here. */
+/** Maps etcd's role {@code root} to Store's role {@code administrator}, and back. */
 final class RoleNames {
-    /** The user without whom etcd enforces no rights, and its role. */
+    /** The name of the user that must exist before etcd enables authentication, and of its role. */
     static final String ROOT = "root";
 
     private RoleNames() {}
@@ -14,7 +14,10 @@ final class RoleNames {
         return role.equals(ROOT) ? BuiltInRoles.ADMINISTRATOR : role;
     }
 
-    /** Some roles in order; one of our own that is called as etcd's root is no such role, and left out. */
+    /**
+     * The sorted role names as etcd shows them. A Store role that happens to be named {@code root} is not etcd's root
+     * role, and is omitted.
+     */
     static List<String> toEtcd(Iterable<String> roles) {
         List<String> names = new java.util.ArrayList<>();
         for (String role : roles) {

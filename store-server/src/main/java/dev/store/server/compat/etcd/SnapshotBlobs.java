@@ -10,8 +10,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * A snapshot stream in etcd's form. Its clients expect a file of whole sectors of 512 bytes followed by the SHA-256 of all of
- * them, so the copy is padded with zeros; a snapshot of Store is an archive, which may be followed by anything.
+ * Adapts a snapshot stream to etcd's format. etcd's clients expect a multiple of 512 bytes followed by its SHA-256, so
+ * the data is padded with zeros. A Store snapshot is an archive, which tolerates trailing bytes.
  */
 final class SnapshotBlobs extends ServerCallStreamObserver<SnapshotChunk> {
     private static final int SECTOR_BYTES = 512;
@@ -104,7 +104,7 @@ final class SnapshotBlobs extends ServerCallStreamObserver<SnapshotChunk> {
         call.setMessageCompression(enable);
     }
 
-    /** Deprecated in gRPC, where every call is served with what {@link #disableAutoRequest} does. */
+    /** Deprecated in gRPC; delegates to {@link #disableAutoRequest}, which replaces it. */
     @Override
     @Deprecated
     public void disableAutoInboundFlowControl() {

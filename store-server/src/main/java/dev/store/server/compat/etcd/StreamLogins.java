@@ -14,11 +14,12 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 
 /**
- * Keeps long calls independent of a token's lifetime: streams, and waits for a lock or an election. The login of such a call is renewed
- * while the call is open.
+ * Keeps long calls independent of a token's lifetime: streams, and waits for a lock or an election. The login of such a
+ * call is renewed while the call is open.
  *
- * <p>A stream whose token is revoked nevertheless ends with {@code UNAVAILABLE}, because etcd's Go client gives its watches up after
- * {@code UNAUTHENTICATED}. The client then logs in and resumes, or learns that its password is no longer valid.
+ * <p>If the token is revoked nevertheless, the stream is closed with {@code UNAVAILABLE}, because etcd's Go client
+ * abandons its watches after {@code UNAUTHENTICATED}. The client then logs in and resumes, or learns that its password
+ * is no longer valid.
  */
 final class StreamLogins implements ServerInterceptor {
     private final LoginRenewal renewal;
@@ -65,7 +66,7 @@ final class StreamLogins implements ServerInterceptor {
         }
     }
 
-    /** gRPC reports exactly one of the two ends of a call. */
+    /** Stops the renewal when the call closes. gRPC calls exactly one of {@code onCancel} and {@code onComplete}. */
     private static final class Holding<Q> extends ForwardingServerCallListener.SimpleForwardingServerCallListener<Q> {
         private final Runnable release;
 

@@ -28,7 +28,7 @@ final class StreamProgress {
     /** The highest revision that the client has been sent in an event or a notification. */
     private long highestSent;
 
-    /** Takes the progress notifications. */
+    /** Receives the progress notifications. */
     @FunctionalInterface
     interface Notifications {
         void send(long watchId, long revision);
@@ -62,7 +62,7 @@ final class StreamProgress {
         }
     }
 
-    /** Adds a request, and returns the watches that must report through {@link #reached} before it can be answered. */
+    /** Adds a request, and returns the watches that must report through {@link #reached} before it is complete. */
     List<Long> request(long currentRevision) {
         List<Long> behind = positions.entrySet().stream()
                 .filter(position -> position.getValue() < currentRevision)
@@ -104,7 +104,7 @@ final class StreamProgress {
         return awaited;
     }
 
-    /** Answers the requests that are complete. */
+    /** Sends the notifications for the requests that are complete. */
     void answer(Notifications out) {
         while (!pending.isEmpty() && pending.getFirst().behind == 0) {
             pending.removeFirst();

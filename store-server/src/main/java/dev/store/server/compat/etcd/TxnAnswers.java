@@ -21,13 +21,17 @@ import dev.store.server.compat.etcd.v3.TxnResponse;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Results of puts, deletions and transactions in etcd's form. */
+/** Translates the results of puts, deletions and transactions into etcd's responses. */
 final class TxnAnswers {
     private final long before;
     private final long after;
     private boolean changed;
 
-    /** @param after the revision when the transaction had been applied */
+    /**
+     * Starts the translation of one transaction.
+     *
+     * @param after the revision after the transaction was applied
+     */
     private TxnAnswers(TxnResult result, long after) {
         this.after = after;
         this.before = changes(result) ? after - 1 : after;
@@ -81,7 +85,7 @@ final class TxnAnswers {
         return answer.build();
     }
 
-    /** The revision that the operations up to here have made. */
+    /** The header for the current operation, whose revision rises with the transaction's first write. */
     private ResponseHeader header() {
         return EtcdHeaders.inner(changed ? after : before);
     }

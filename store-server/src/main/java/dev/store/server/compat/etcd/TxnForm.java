@@ -22,8 +22,8 @@ import dev.store.server.compat.etcd.v3.TxnRequest;
 import java.util.List;
 
 /**
- * Puts, deletions and transactions in Store's form, checked as etcd checks them and in its order, since the first thing that
- * is wrong decides the error (v3rpc/key.go in etcd).
+ * Translates etcd's puts, deletions and transactions into Store's. It validates them as etcd does and in the same
+ * order, because the first violation decides the error (v3rpc/key.go in etcd).
  */
 final class TxnForm {
     private TxnForm() {}
@@ -80,7 +80,7 @@ final class TxnForm {
         }
     }
 
-    /** The transaction; what etcd does not check is left to the checks that every transaction passes. */
+    /** Validates and translates a transaction. Store's own validation later covers what etcd does not check. */
     static Txn txn(TxnRequest request) {
         check(request, Limits.TXN_OPERATIONS);
         return translated(request);
@@ -113,7 +113,7 @@ final class TxnForm {
         }
     }
 
-    /** Whether all that is read may be read as the asked member has it. */
+    /** Whether the transaction consists only of serializable ranges, so that this member may serve it locally. */
     static boolean isSerializable(TxnRequest txn) {
         return txn.getSuccessCount() + txn.getFailureCount() > 0
                 && isSerializable(txn.getSuccessList())
@@ -200,7 +200,7 @@ final class TxnForm {
             case CREATE -> translated.setCreateRevision(number(compare, compare.getCreateRevision(), translated));
             case MOD -> translated.setModRevision(number(compare, compare.getModRevision(), translated));
             case LEASE -> translated.setLeaseId(number(compare, compare.getLease(), translated));
-            // One that is not set is an empty one.
+            // An unset value is an empty value.
             case VALUE -> translated.setValue(compare.getValue());
             case UNRECOGNIZED ->
                 throw EtcdErrors.invalid("compare.target: " + compare.getTargetValue() + " (expected: 0 to 4)");
@@ -219,7 +219,10 @@ final class TxnForm {
         };
     }
 
-    /** A number to compare with. No number of a key is negative: a negative one is less than all of them. */
+    /**
+     * The number to compare with. Versions, revisions and lease ids are never negative, so a compare with a negative
+     * number is rewritten as one that always or never holds.
+     */
     private static long number(Compare compare, long wanted, dev.store.api.v1.Compare.Builder translated) {
         if (wanted < 0) {
             boolean holds = compare.getResult() == Compare.CompareResult.GREATER
@@ -230,12 +233,12 @@ final class TxnForm {
         return wanted;
     }
 
-    /** The compare that demands that a key was made at a revision; 0 means that it does not exist. */
+    /** A compare on the create revision of a key; 0 means that the key does not exist. */
     static dev.store.api.v1.Compare madeAt(ByteString key, long revision) {
         return madeAt(KeySelector.newBuilder().setKey(key), revision);
     }
 
-    /** Holds if there is no key with a prefix: one that is not there was made at 0. */
+    /** A compare that holds if no key has the prefix. A missing key has create revision 0. */
     static dev.store.api.v1.Compare noneOf(ByteString prefix) {
         return madeAt(KeySelector.newBuilder().setPrefix(prefix), 0);
     }

@@ -11,11 +11,11 @@ import dev.store.server.compat.etcd.v3.WatchCreateRequest;
 import dev.store.server.compat.etcd.v3.WatchCreateRequest.FilterType;
 import java.time.Duration;
 
-/** What an etcd client wants to see, in the hub's terms. */
+/** Translates etcd's {@code WatchCreateRequest} into a specification for the watch hub. */
 final class WatchForm {
     /**
-     * Idle time after which progress is sent to who asked for it. etcd's is ten minutes by default; Kubernetes, which lives
-     * off it, advises to set it to five seconds.
+     * The idle time after which a watch with {@code progress_notify} gets a notification. etcd's default is ten
+     * minutes. Kubernetes depends on these notifications, and recommends five seconds.
      */
     static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
 
@@ -40,7 +40,7 @@ final class WatchForm {
                 EventForm.ENCODING);
     }
 
-    /** In a watch, other than in a range, an empty key means the first one. */
+    /** In a watch, unlike in a range, an empty key means the first key. */
     private static KeyRange range(WatchCreateRequest create) {
         if (!create.getKey().isEmpty()) {
             return KeySelection.range(create.getKey(), create.getRangeEnd());

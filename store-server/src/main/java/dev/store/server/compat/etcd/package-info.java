@@ -1,6 +1,6 @@
 /**
- * etcd's v3 protocol over the keyspace: a translator that holds no truth of its own. Its keys are the ordinary keys of the
- * default namespace.
+ * The protocol adapter for etcd's v3 API. It has no state of its own: its keys are the ordinary keys of the default
+ * namespace.
  */
 @NullMarked
 package dev.store.server.compat.etcd;

@@ -25,10 +25,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Services as Eureka's applications. Names that differ only in letter case are one application.
+ * Presents services as Eureka's applications. Names that differ only in letter case are one application.
  *
- * <p>An id is unique within an application. The registry can still hold it twice, on two nodes: released versions allowed that, and
- * two first registrations can race. The newest registration then hides the others, which get no renewals and expire.
+ * <p>An id is unique within an application. The registry can still hold it twice, on two nodes: released versions
+ * allowed that, and two first registrations can race. The newest registration then hides the others, which get no
+ * renewals and expire.
  */
 final class Applications {
     static final String NAMESPACE = "default";
@@ -113,7 +114,7 @@ final class Applications {
         return json;
     }
 
-    /** The document of all applications, with the wanted instances only. */
+    /** The document of all applications, with only the instances that match the predicate. */
     ObjectNode list(Predicate<Shown> wanted, long version) {
         List<Shown> instances = all().filter(wanted).toList();
         return list(instances.stream().map(Shown::json), hash(instances.stream()), version);
@@ -134,7 +135,10 @@ final class Applications {
         return json;
     }
 
-    /** The number of instances with each status, such as {@code DOWN_1_UP_2_}. A client that counts otherwise fetches everything. */
+    /**
+     * The number of instances with each status, such as {@code DOWN_1_UP_2_}. A client whose own count differs fetches
+     * the whole registry.
+     */
     static String hash(Stream<Shown> instances) {
         Map<String, Integer> counts = new TreeMap<>();
         instances.forEach(shown -> counts.merge(shown.status().name(), 1, Integer::sum));

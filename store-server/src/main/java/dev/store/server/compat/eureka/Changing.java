@@ -32,8 +32,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Eureka's write operations, translated into calls of the discovery service. Most depend on the stored instance, so they read the
- * cluster's current state, write only if the instance has not changed since, and otherwise start again.
+ * Eureka's write operations, translated into calls of the discovery service. Most depend on the stored instance, so
+ * they use optimistic concurrency: they read the cluster's current state, write only if the instance has not changed
+ * since, and otherwise retry.
  */
 final class Changing {
     private static final int ATTEMPTS = 8;
@@ -52,8 +53,8 @@ final class Changing {
     /**
      * A write request.
      *
-     * @param store makes calls in the name of the caller
-     * @param id of the instance; empty for a registration
+     * @param store makes calls on behalf of the caller
+     * @param id the instance id; empty for a registration
      * @param replicated whether the request says that a Eureka server forwarded it
      * @param services the current services of the application for which the caller has a permission
      */
@@ -109,9 +110,9 @@ final class Changing {
     }
 
     /**
-     * Renews a lease. 404 asks the client to register again.
+     * Renews a lease. Status 404 asks the client to register again.
      *
-     * @return the stored instance if a replicating server sent an older timestamp, and must be told the newer state
+     * @return the stored instance if a replicating server sent an older timestamp, and therefore needs the newer state
      */
     CompletableFuture<Optional<Shown>> renew(Asked asked) {
         Long sent = dirtyTimestamp(asked);
@@ -249,7 +250,11 @@ final class Changing {
                 change.setRef(shown.ref()).build());
     }
 
-    /** @param earlier the registrations of the same id, which this one replaces */
+    /**
+     * Writes a registration.
+     *
+     * @param earlier the registrations of the same id, which this one replaces
+     */
     private CompletableFuture<?> write(Asked asked, Instance.Builder next, String action, List<Shown> earlier) {
         long now = wallClockMillis.getAsLong();
         Fields.set(next, Fields.ACTION, action);

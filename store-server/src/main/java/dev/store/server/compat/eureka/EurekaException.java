@@ -4,7 +4,7 @@ import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import java.util.Map;
 
-/** An answer that is an error: a status and a line of text. */
+/** An error response in Eureka's format: an HTTP status and a line of text. */
 final class EurekaException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private static final Map<String, String> FIELDS = Map.of(
@@ -25,7 +25,7 @@ final class EurekaException extends RuntimeException {
         return new EurekaException(400, text);
     }
 
-    /** What has clients register again. */
+    /** Status 404, after which a client registers again. */
     static EurekaException notFound() {
         return new EurekaException(404, "");
     }
@@ -45,7 +45,10 @@ final class EurekaException extends RuntimeException {
         return field == null ? text : field + text.substring(colon);
     }
 
-    /** What clients of Eureka are told of any failure: they go by the status, and try another server from 500 on. */
+    /**
+     * Translates any failure into a Eureka error. Clients look only at the status, and try another server if it is 500
+     * or higher.
+     */
     static EurekaException of(Throwable failure) {
         Throwable cause = GrpcErrors.unwrap(failure);
         if (cause instanceof EurekaException known) {
@@ -60,7 +63,7 @@ final class EurekaException extends RuntimeException {
             case TOO_LARGE -> new EurekaException(413, text);
             case INSTANCE_NOT_FOUND -> notFound();
             case OVERLOADED, QUOTA_RATE, LOGIN_SLOWED -> new EurekaException(429, text);
-            case INTERNAL -> new EurekaException(500, "internal error; the member's log has more");
+            case INTERNAL -> new EurekaException(500, "internal error; see the member's log for details");
             default -> new EurekaException(503, text);
         };
     }

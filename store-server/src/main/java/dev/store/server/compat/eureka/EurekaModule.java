@@ -5,7 +5,7 @@ import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.KnownServices;
 
-/** Eureka's REST interface. */
+/** The server module that serves Eureka's REST API. */
 public final class EurekaModule implements ServerModule {
     private final KnownServices services;
 

@@ -31,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Takes requests below {@code /eureka/}, and writes the answers as Eureka does: XML, or JSON for those who accept it. */
+/** The HTTP service for {@code /eureka/}. As in Eureka, responses are XML unless the client accepts JSON. */
 final class EurekaService implements WholeAnswers {
     static final String PATH = "/eureka/";
 
@@ -106,7 +106,7 @@ final class EurekaService implements WholeAnswers {
                 .orElseThrow(EurekaException::notFound);
     }
 
-    /** What may be long is written beside the event loops. */
+    /** A list can be large, so it is serialized off the event loops. */
     private CompletableFuture<HttpResponse> list(
             ServiceRequestContext context, boolean json, Supplier<HttpData> bytes) {
         return may(context, NameSpan.ALL)
@@ -221,7 +221,7 @@ final class EurekaService implements WholeAnswers {
         try {
             return json ? HttpData.wrap(JSON.writeValueAsBytes(tree)) : HttpData.ofUtf8(Xml.write(tree));
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("an answer cannot be written as JSON", e);
+            throw new IllegalStateException("cannot write the response as JSON", e);
         }
     }
 

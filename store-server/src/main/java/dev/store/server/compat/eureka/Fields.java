@@ -108,7 +108,11 @@ final class Fields {
         }
     }
 
-    /** @param value null removes the field */
+    /**
+     * Sets a field.
+     *
+     * @param value null removes the field
+     */
     static void set(Instance.Builder instance, String field, @Nullable String value) {
         instance.removeMetadata(PREFIX + field).removeAdapterFields(PREFIX + field);
         if (value != null && IN_METADATA.contains(field) && isText(value, Limits.METADATA_VALUE_CHARACTERS)) {
@@ -133,7 +137,7 @@ final class Fields {
         return metadata;
     }
 
-    /** Adds or replaces entries. The entries {@code zone}, {@code region} and {@code version} also steer traffic. */
+    /** Adds or replaces entries. The entries {@code zone}, {@code region} and {@code version} also affect routing. */
     static void putMetadata(Instance.Builder instance, Map<String, String> entries) {
         Map<String, String> other = map(instance, OTHER_METADATA);
         entries.forEach((name, value) -> {

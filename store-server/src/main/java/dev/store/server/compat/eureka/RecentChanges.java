@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * not reveal a changed address, so every instance then counts as changed. A missed deletion does show in the hash.
  */
 final class RecentChanges implements KnownServices.Changes {
-    /** As long as Eureka keeps them. */
+    /** The same retention as in Eureka. */
     private static final long KEPT_NANOS = Duration.ofMinutes(3).toNanos();
 
     private static final int MAX_DELETIONS = 10_000;
@@ -50,7 +50,11 @@ final class RecentChanges implements KnownServices.Changes {
 
     private record Change(long atNanos, Shown instance) {}
 
-    /** @param background compares applications with their previous state */
+    /**
+     * Creates the tracker.
+     *
+     * @param background compares applications with their previous state
+     */
     RecentChanges(Applications applications, Executor background, LongSupplier nanos) {
         this.applications = applications;
         this.background = background;

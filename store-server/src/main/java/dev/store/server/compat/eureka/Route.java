@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The operation that a method and path name.
+ * The Eureka operation that an HTTP method and path select.
  *
  * @param name the application, virtual address or id in the second segment; empty if there is none
  * @param id the instance in the third segment; empty if there is none
@@ -50,7 +50,11 @@ record Route(Operation operation, String name, String id) {
         }
     }
 
-    /** @param path below {@code /eureka/}, still percent-encoded, because an id may contain a slash */
+    /**
+     * Finds the operation of a request.
+     *
+     * @param path the path below {@code /eureka/}, still percent-encoded, because an id may contain a slash
+     */
     static Route of(HttpMethod method, String path) {
         List<String> segments = Stream.of(
                         (path.startsWith(VERSION) ? path.substring(VERSION.length()) : path).split("/"))

@@ -77,7 +77,11 @@ record Shown(InstanceState state, boolean isProtected) {
         return json(MODIFIED.equals(Fields.get(instance(), Fields.ACTION)) ? MODIFIED : ADDED);
     }
 
-    /** @param action the value of {@code actionType} */
+    /**
+     * The instance in Eureka's format.
+     *
+     * @param action the value of {@code actionType}
+     */
     ObjectNode json(String action) {
         Instance instance = instance();
         ObjectNode json = JsonNodeFactory.instance.objectNode();

@@ -31,7 +31,7 @@ record StatusState(
         Status last = Objects.requireNonNullElse(stored(instance, Fields.CURRENT_STATUS), reported);
         Status current = decide(last, override, null);
         if (drains(current, override) && !instance.getDraining()) {
-            // An operator has ended the draining through another interface.
+            // An operator has turned draining off through another interface.
             Status resumed = reported.isHealthy() ? Status.UP : reported;
             return new StatusState(reported, resumed, null, false);
         }
@@ -76,7 +76,11 @@ record StatusState(
         return value == shown() ? this : new StatusState(reported, value, value, false);
     }
 
-    /** @param value the status from now on; null for the one that the instance reported last */
+    /**
+     * The state after an operator has removed the override.
+     *
+     * @param value the status from now on; null for the one that the instance reported last
+     */
     StatusState overrideRemoved(@Nullable Status value) {
         return override == null && !drained
                 ? this

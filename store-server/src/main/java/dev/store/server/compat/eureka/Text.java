@@ -3,13 +3,16 @@ package dev.store.server.compat.eureka;
 import com.fasterxml.jackson.core.io.NumberInput;
 import com.fasterxml.jackson.databind.JsonNode;
 
-/** Values of forms: Eureka's clients write numbers as texts and the other way round, and nulls for what they do not know. */
+/**
+ * Reads the fields of a registration leniently. Eureka's clients send numbers as strings and strings as numbers, and
+ * null for unknown values.
+ */
 final class Text {
     private static final int SHOWN = 64;
 
     private Text() {}
 
-    /** A field as a text; empty if it is not said. */
+    /** A field as a string; empty if it is missing. */
     static String of(JsonNode form, String field) {
         JsonNode value = form.path(field);
         if (value.isMissingNode() || value.isNull()) {
@@ -19,7 +22,7 @@ final class Text {
             return value.path("$").asText();
         }
         if (!value.isValueNode()) {
-            throw EurekaException.badRequest(shown(field) + ": " + shown(value.toString()) + " (expected: a text)");
+            throw EurekaException.badRequest(shown(field) + ": " + shown(value.toString()) + " (expected: a string)");
         }
         return value.asText();
     }
@@ -39,7 +42,7 @@ final class Text {
         return NumberInput.parseAsLong(of(form, field), 0);
     }
 
-    /** What a caller has sent, shortened and without what moves a cursor. */
+    /** Prepares client input for an error message: truncated, and with control characters replaced. */
     static String shown(String text) {
         StringBuilder safe = new StringBuilder();
         text.codePoints()

@@ -21,7 +21,7 @@ final class WholeList {
     }
 
     synchronized HttpData bytes(boolean asJson) {
-        // Read first: what changes while it is written is in the next one.
+        // The version is read first, so that a change during serialization invalidates the result.
         long now = version.getAsLong();
         Written known = asJson ? json : xml;
         if (known == null || known.version != now) {

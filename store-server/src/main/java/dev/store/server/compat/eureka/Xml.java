@@ -12,17 +12,20 @@ import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 
-/** XML as the tree that Eureka's JSON has: attributes are fields that begin with {@code @}, and text beside them is {@code $}. */
+/**
+ * Converts between XML and the tree of Eureka's JSON format. Attributes are fields that start with {@code @}, and the
+ * text of an element with attributes is the field {@code $}.
+ */
 final class Xml {
     private static final int MAX_DEPTH = 16;
     private static final String METADATA = "metadata";
 
     private Xml() {}
 
-    /** The tree of a document, with the name of its first element as its only field. No document has others read. */
+    /** Parses a document into a tree whose only field is the root element. DTDs and external entities are rejected. */
     static JsonNode read(byte[] document) {
         XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
-        // A colon in the name of a metadata entry is no namespace prefix.
+        // A colon in the name of a metadata entry is not a namespace prefix.
         factory.setProperty(XMLInputFactory.IS_NAMESPACE_AWARE, false);
         factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
         factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
@@ -72,7 +75,7 @@ final class Xml {
                 case XMLStreamConstants.ENTITY_REFERENCE ->
                     throw EurekaException.badRequest("XML: an entity (expected: text)");
                 default -> {
-                    // Comments and instructions say nothing.
+                    // Comments and processing instructions are ignored.
                 }
             }
         }
@@ -89,7 +92,7 @@ final class Xml {
         return entries;
     }
 
-    /** Writes a tree whose only field is the name of the first element. */
+    /** Writes a tree whose only field is the root element. */
     static String write(JsonNode root) {
         StringBuilder xml = new StringBuilder(1_024);
         root.properties().forEach(entry -> write(xml, entry.getKey(), entry.getValue()));

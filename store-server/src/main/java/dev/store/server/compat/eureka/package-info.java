@@ -1,6 +1,6 @@
 /**
- * Eureka's REST interface, a translator: applications are the services that clients of {@code store.v1} see, by names in capital
- * letters.
+ * The protocol adapter for Eureka's REST API. Its applications are the services that clients of {@code store.v1} see,
+ * with names in upper case.
  */
 @NullMarked
 package dev.store.server.compat.eureka;

@@ -42,7 +42,11 @@ record ConfigRequest(String application, String profile, String label, Form form
 
     private static final Pattern FORBIDDEN = Pattern.compile("\\.\\.|[#*?]|^\\(_\\)");
 
-    /** @param path the decoded path after {@code /spring/} */
+    /**
+     * Parses a request.
+     *
+     * @param path the decoded path after {@code /spring/}
+     */
     static ConfigRequest parse(String path, boolean useDefaultLabel) {
         List<String> parts = List.of(path.split("/", -1));
         if (parts.size() <= 2) {

@@ -20,9 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
 /**
- * Reads entries with the caller's permissions, in the versions that the caller's instance is meant to see.
+ * Reads entries with the caller's permissions, in the versions that canary releases select for the caller's instance.
  *
- * @param store makes calls in the name of the caller
+ * @param store makes calls on behalf of the caller
  * @param namespace empty for the default namespace
  */
 record EntryReader(Channel store, String namespace, ConfigInstance instance) {

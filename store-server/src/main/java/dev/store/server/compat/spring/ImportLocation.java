@@ -38,7 +38,11 @@ record ImportLocation(String text, boolean optional, Kind kind, String group, St
         return new ImportLocation(STORE + group + "/", true, Kind.APPLICATION, group, "");
     }
 
-    /** @param group the group of the importing entry */
+    /**
+     * Parses a location.
+     *
+     * @param group the group of the importing entry
+     */
     static ImportLocation parse(String text, String group) {
         boolean optional = text.startsWith(OPTIONAL);
         String location = optional ? text.substring(OPTIONAL.length()) : text;

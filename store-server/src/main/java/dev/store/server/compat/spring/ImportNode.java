@@ -56,6 +56,8 @@ final class ImportNode {
     }
 
     /**
+     * Creates a node.
+     *
      * @param profileSpecific whether the document comes from an entry with a profile in its name
      * @param resolver replaces the placeholders in conditions and imports
      */

@@ -29,7 +29,11 @@ final class Placeholders {
         FAIL
     }
 
-    /** @param maxCharacters limits the characters that all calls together may scan and produce */
+    /**
+     * Creates a resolver.
+     *
+     * @param maxCharacters limits the characters that all calls together may scan and produce
+     */
     Placeholders(Function<String, @Nullable String> properties, long maxCharacters) {
         this.properties = properties;
         this.maxCharacters = maxCharacters;

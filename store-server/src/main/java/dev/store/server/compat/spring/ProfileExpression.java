@@ -18,7 +18,11 @@ final class ProfileExpression {
         next();
     }
 
-    /** @throws IllegalArgumentException if the expression is malformed */
+    /**
+     * Evaluates an expression for the active profiles.
+     *
+     * @throws IllegalArgumentException if the expression is malformed
+     */
     static boolean matches(String expression, Collection<String> profiles) {
         ProfileExpression parser = new ProfileExpression(expression, profiles);
         boolean matches = parser.sequence(0);

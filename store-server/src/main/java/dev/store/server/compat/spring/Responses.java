@@ -27,7 +27,11 @@ record Responses(
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** @param emptyGroups the groups that had no document for the application */
+    /**
+     * A computed response.
+     *
+     * @param emptyGroups the groups that had no document for the application
+     */
     record Response(MediaType type, HttpData body, List<String> emptyGroups) {}
 
     Response compute(Entries entries) {

@@ -55,7 +55,9 @@ final class Snapshot implements Entries {
     }
 
     /**
-     * @param reserve is told the total size before contents are read, and may throw to postpone the request
+     * Creates an empty snapshot.
+     *
+     * @param reserve receives the total size before contents are read, and may throw to postpone the request
      * @param worker runs the computation
      */
     Snapshot(EntryReader reader, LongConsumer reserve, Executor worker) {

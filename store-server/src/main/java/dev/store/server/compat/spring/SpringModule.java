@@ -4,7 +4,7 @@ import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerModule;
 
-/** Spring Cloud Config's HTTP API. */
+/** The server module that serves Spring Cloud Config's HTTP API. */
 public final class SpringModule implements ServerModule {
     @Override
     public void open(Core core, Ports ports) {

@@ -1,6 +1,6 @@
 /**
- * Spring Cloud Config's HTTP API, a translator without state of its own: what applications get are the entries that the
- * configuration service keeps, as their clients see them.
+ * The protocol adapter for Spring Cloud Config's HTTP API. It has no state of its own, and serves the entries of the
+ * configuration service.
  */
 @NullMarked
 package dev.store.server.compat.spring;

@@ -7,9 +7,9 @@ import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import java.util.concurrent.Executor;
 
-/** The one service of Envoy's API that clients need: all kinds of resources over one stream. */
+/** Envoy's Aggregated Discovery Service (ADS), which sends all resource types over one stream. */
 final class AdsService implements BindableService {
-    /** The interface that callers are known by. */
+    /** The interface name that is recorded for xDS callers. */
     static final String XDS = "xds";
 
     private final XdsParts parts;
@@ -20,7 +20,7 @@ final class AdsService implements BindableService {
         this.executor = executor;
     }
 
-    /** Whoever has any right may ask; of services that he may not read he sees nothing. */
+    /** A caller with any permission may open a stream, but gets no data about services that it may not read. */
     @Override
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(AggregatedDiscoveryServiceGrpc.getServiceDescriptor(), XDS)

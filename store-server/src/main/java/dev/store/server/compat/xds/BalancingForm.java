@@ -16,16 +16,16 @@ import dev.store.server.compat.xds.v3.TypedExtensionConfig;
 import dev.store.server.compat.xds.v3.WrrLocality;
 
 /**
- * How instances are chosen: a list of which each client takes the first that it knows. The older field with one value makes clients
- * refuse the whole cluster that do not know that value.
+ * Builds a cluster's load balancing policy as a list, from which each client uses the first policy that it supports.
+ * The older single-value field is not used, because clients reject the whole cluster if they do not know its value.
  */
 final class BalancingForm {
-    /** Of two chosen at random the one with fewer calls. */
+    /** Power of two choices: of two random instances, the one with fewer active requests is used. */
     private static final int CHOICES = 2;
 
     private BalancingForm() {}
 
-    /** Whether instances get calls in proportion to their weights, which is also what callers do who were told nothing. */
+    /** Whether instances get calls in proportion to their weights, which is the default. */
     static boolean isWeighted(Balancing balancing) {
         return balancing == Balancing.BALANCING_WEIGHTED || balancing == Balancing.BALANCING_UNSPECIFIED;
     }
@@ -46,16 +46,16 @@ final class BalancingForm {
         return switch (balancing) {
             case BALANCING_RANDOM -> list(Random.getDefaultInstance(), inTurn);
             case BALANCING_LEAST_REQUESTS -> list(fewest.build(), inTurn);
-            // gRPC measures by what servers report of themselves; the fewest calls under way say nearly the same.
+            // gRPC's equivalent depends on load reports from servers. Least requests gives nearly the same result.
             case BALANCING_PEAK_EWMA ->
                 list(fewest.build(), byPlace(ClientSideWeightedRoundRobin.getDefaultInstance()), inTurn);
-            // By Maglev, Envoy keeps finding the instance that has failed when it tries some keys again.
+            // Not Maglev: with it, Envoy's retries keep picking the failed instance for some keys.
             case BALANCING_CONSISTENT_HASH ->
                 list(RingHash.newBuilder()
                         .setHashFunction(RingHash.HashFunction.XX_HASH)
                         .build());
             case BALANCING_ROUND_ROBIN -> list(inTurn);
-            // Proxies go by the weights of endpoints; gRPC knows weights of places only, see EndpointForm.
+            // Proxies use endpoint weights. gRPC supports only locality weights; see EndpointForm.
             case BALANCING_WEIGHTED, BALANCING_UNSPECIFIED, UNRECOGNIZED ->
                 viewer.isProxy() ? list(inTurn) : list(byPlace(inTurn), inTurn);
         };

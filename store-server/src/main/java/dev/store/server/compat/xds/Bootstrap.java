@@ -19,9 +19,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The file that a client begins with: where the members are, how they are approached, and what the client is. */
+/**
+ * Generates the bootstrap file of an xDS client: the members' addresses, the credentials for connecting to them, and
+ * the client's node identity.
+ */
 final class Bootstrap {
-    /** Where a proxy listens unless it is told otherwise. */
+    /** The default listen address of a proxy. */
     private static final String LISTEN = "127.0.0.1:15001";
 
     private static final int SERVICES = 1_000;
@@ -29,7 +32,7 @@ final class Bootstrap {
     private static final long SECOND_MS = 1_000;
     private static final long HOUR_MS = 3_600_000;
 
-    /** Stands for the authorities that the client's machine trusts; Envoy must be told where they are. */
+    /** Stands for the system's trusted CAs. Envoy needs their path. */
     static final String SYSTEM = "system";
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -38,7 +41,11 @@ final class Bootstrap {
     private final String namespace;
     private final List<Endpoint> members = new ArrayList<>();
 
-    /** @param known the members, as they know themselves */
+    /**
+     * Validates the request.
+     *
+     * @param known the members with their advertised addresses
+     */
     Bootstrap(XdsBootstrapRequest request, String namespace, List<MemberAddress> known) {
         this.request = request;
         this.namespace = namespace;
@@ -46,7 +53,7 @@ final class Bootstrap {
             throw XdsService.invalid(
                     "node",
                     "\"\"",
-                    "what the client calls itself, 1 to " + Limits.DISCOVERY_NAME_CHARACTERS + " characters");
+                    "the client's node id, 1 to " + Limits.DISCOVERY_NAME_CHARACTERS + " characters");
         }
         if (request.getServicesCount() > SERVICES) {
             throw XdsService.invalid("services", request.getServicesCount() + "", "at most " + SERVICES);
@@ -60,13 +67,13 @@ final class Bootstrap {
                 "");
         if (request.getEndpointsCount() == 0) {
             known.forEach(member -> members.add(endpoint("endpoints", member.clientEndpoint())));
-            // gRPC stays with the first one that answers, which must not be the same for all applications.
+            // gRPC stays with the first reachable member, so each application gets a different order.
             Collections.rotate(members, request.getNode().hashCode());
         }
         request.getEndpointsList().forEach(text -> members.add(endpoint("endpoints", text)));
     }
 
-    /** What is said of the client's own part among applications. */
+    /** Validates the options for TLS between applications and for serving. */
     private void own() {
         boolean files =
                 !request.getAppCertFile().isEmpty() || !request.getAppCaFile().isEmpty();
@@ -75,13 +82,13 @@ final class Bootstrap {
             throw XdsService.invalid(
                     files ? "app_cert_file" : "serves",
                     "for Envoy",
-                    "for gRPC only; members hand proxies their certificates, see tls.proxy-certificates");
+                    "for gRPC only; proxies get their certificates from the members, see tls.proxy-certificates");
         }
         if (request.getAppCertFile().isEmpty() != request.getAppCaFile().isEmpty()) {
             throw XdsService.invalid(
                     request.getAppCertFile().isEmpty() ? "app_cert_file" : "app_ca_file",
                     "\"\"",
-                    "a certificate, and the authorities that vouch for those of others");
+                    "both a certificate and the CA bundle for verifying peers");
         }
         long refresh = request.getRefreshMs();
         if (refresh != 0 && (refresh < SECOND_MS || refresh > HOUR_MS)) {
@@ -95,7 +102,7 @@ final class Bootstrap {
         }
     }
 
-    /** Where a proxy listens; empty for the usual place. */
+    /** Parses the listen address of a proxy. Empty means the default. */
     static Endpoint listen(String text) {
         Endpoint listen = endpoint("listen", text.isEmpty() ? LISTEN : text);
         String address = HostAddress.canonicalIp(listen.host());
@@ -125,13 +132,13 @@ final class Bootstrap {
         try {
             return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(file) + "\n";
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree that was made here", e);
+            throw new IllegalStateException("cannot write the bootstrap file as JSON", e);
         }
     }
 
     private ObjectNode node() {
         ObjectNode node = JSON.createObjectNode().put("id", request.getNode());
-        // Empty, too: the client for Node.js takes no file without it.
+        // Written even if empty, because the Node.js client rejects a file without it.
         node.putObject("locality").put("region", request.getRegion()).put("zone", request.getZone());
         ObjectNode said = node.putObject("metadata").put("namespace", namespace);
         if (request.getLabelsCount() > 0) {
@@ -190,7 +197,7 @@ final class Bootstrap {
                 .put("refresh_interval", Durations.toString(Durations.fromMillis(refresh)));
     }
 
-    /** A key may stand in the file of its certificate. */
+    /** The key file, which defaults to the certificate file. */
     static String orElse(String key, String certificate) {
         return key.isEmpty() ? certificate : key;
     }

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The port of an instance that a client calls. */
+/** Chooses the port of an instance that a client calls. */
 final class CalledPort {
     /** Stands for the gRPC port of each instance. No port can have this name. */
     static final String GRPC = "+grpc";
@@ -20,10 +20,10 @@ final class CalledPort {
     private CalledPort() {}
 
     /**
-     * The port of that name; without one the first that fits best, for gRPC one that speaks it.
+     * The port with this name. Without a name, the first port that fits best; gRPC clients prefer a gRPC port.
      *
      * @param name empty for any
-     * @param encrypted whether one is looked for that is called with TLS; it may be that there is none
+     * @param encrypted whether to prefer a TLS port; the instance may have none
      * @return null if there is no such port
      */
     static @Nullable Port of(Instance instance, String name, Viewer viewer, boolean encrypted) {
@@ -51,7 +51,7 @@ final class CalledPort {
     private static @Nullable Port find(Instance instance, String name, boolean grpc, boolean encrypted) {
         Predicate<Port> secured = port -> isEncrypted(port) == encrypted;
         Predicate<Port> spoken = port -> !grpc || kind(port).startsWith("grpc");
-        // A port of which nothing is said may be the right one; one that takes only TLS never is for a plain call.
+        // A port without a declared protocol may be the right one. A TLS-only port never works for a plaintext call.
         List<Predicate<Port>> wishes = List.of(secured.and(spoken), encrypted ? spoken : secured, port -> true);
         for (Predicate<Port> wish : wishes) {
             for (Port port : instance.getPortsList()) {
@@ -67,12 +67,12 @@ final class CalledPort {
         return HTTP2.contains(kind(port));
     }
 
-    /** Whether whoever registered a port says that it takes nothing but TLS. */
+    /** Whether a port was registered as TLS-only. */
     static boolean isEncrypted(Port port) {
         return kind(port).equals("grpcs") || kind(port).equals("https");
     }
 
-    /** The protocol of a port; some can register one with a name only. */
+    /** The protocol of a port, or else its name, because some interfaces can register only a name. */
     static String kind(Port port) {
         return port.getProtocol().isEmpty() ? port.getName() : port.getProtocol();
     }

@@ -15,11 +15,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The clients of this member, for whichever member is asked about them. */
+/** The peer service that lists this member's xDS clients and their resources for other members. */
 final class ClientList extends XdsPeerGrpc.XdsPeerImplBase {
     static final int CLIENTS = 1_000;
 
-    /** A page ends once it is as long. */
+    /** A page is complete once it reaches this size. */
     private static final int PAGE_BYTES = 1 << 20;
 
     private final Proxies proxies;

@@ -19,11 +19,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Clusters: how the instances of a service, or of a subset, are called. */
+/** Builds cluster resources (CDS), which say how the instances of a service or subset are called. */
 final class ClusterForm {
     private static final String HTTP = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions";
 
-    /** Clients have a limit of their own where none is said. */
+    /** Set explicitly, because clients apply a default limit if there is none. */
     private static final UInt32Value NO_LIMIT = UInt32Value.of(Integer.MAX_VALUE);
 
     private static final int BUDGET_PERCENT = 20;
@@ -64,7 +64,8 @@ final class ClusterForm {
         }
         KnownService service = subject.service();
         if (viewer.isProxy() && service != null) {
-            // Below it the registry says of all that they are well; a proxy that finds fewer goes by the same measure.
+            // Below the protection threshold, the registry reports all instances as healthy. The proxy's panic
+            // threshold gets the same value.
             cluster.setCommonLbConfig(Cluster.CommonLbConfig.newBuilder()
                     .setHealthyPanicThreshold(Percent.newBuilder().setValue(service.protectPercent())));
         }
@@ -121,7 +122,10 @@ final class ClusterForm {
         return limit == 0 ? NO_LIMIT : UInt32Value.of(limit);
     }
 
-    /** By the traffic policy if it says anything about this, else by what the service says to all its callers. */
+    /**
+     * Builds outlier detection from the traffic policy if it configures ejection, and otherwise from the service's
+     * policy.
+     */
     private static OutlierDetection ejection(Subject subject, Viewer viewer) {
         OutlierPolicy said = subject.service() == null
                 ? OutlierPolicy.getDefaultInstance()
@@ -143,7 +147,7 @@ final class ClusterForm {
                     .setFailurePercentageMinimumHosts(UInt32Value.of(2));
         }
         if (!viewer.isProxy()) {
-            // gRPC counts no failures in a row: it looks each second at the share of those calls instead.
+            // gRPC does not count consecutive failures. It checks the failure percentage every second instead.
             return detection
                     .setInterval(Durations.fromSeconds(1))
                     .setFailurePercentageRequestVolume(number(Math.max(0, failures), FAILURES))

@@ -9,7 +9,10 @@ import io.grpc.stub.ServerCallStreamObserver;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** A client that names only what it follows more or less than before ("delta"), and is sent only what is new or gone. */
+/**
+ * An incremental (delta) xDS stream. The client sends only changes to its subscriptions, and gets only changed and
+ * removed resources.
+ */
 final class DeltaStream extends ProxyStream<DeltaDiscoveryRequest, DeltaDiscoveryResponse> {
     DeltaStream(
             Caller caller, ServerCallStreamObserver<DeltaDiscoveryResponse> call, XdsParts parts, Executor executor) {

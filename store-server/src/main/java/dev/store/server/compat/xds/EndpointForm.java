@@ -27,8 +27,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Endpoints: the instances that get calls, by place. Clients refuse all of them for one that is not as it should be: an address that
- * is no IP address, a place or an address that is named twice, a priority that is left out.
+ * Builds endpoint resources (EDS): the instances that get calls, grouped by locality. Clients reject the whole resource
+ * for one invalid entry: an address that is not an IP address, a duplicate locality or address, or a gap in the
+ * priorities.
  */
 final class EndpointForm {
     private static final int DEFAULT_WEIGHT = 100;
@@ -36,7 +37,9 @@ final class EndpointForm {
     /** Larger weights are scaled down. Their sum must fit 32 bits, and a hash ring grows with the ratio between them. */
     private static final int MAX_WEIGHT = 10_000;
 
-    /** The weight is that of each of its endpoints where gRPC is to see a difference; else 0. */
+    /**
+     * A locality at one priority. The weight is that of each of its endpoints if gRPC must apply weights; otherwise 0.
+     */
     private record Spot(int priority, String region, String zone, int weight) implements Comparable<Spot> {
         private static final Comparator<Spot> ORDER = Comparator.comparingInt(Spot::priority)
                 .thenComparing(Spot::region)
@@ -54,8 +57,8 @@ final class EndpointForm {
     /**
      * The endpoints of a cluster.
      *
-     * @param definer what is known of the service whose policy names the subset
-     * @param addresses IP address of a host; null if it has none yet
+     * @param definer the service whose policy defines the subset
+     * @param addresses gives the IP address of a host, or null if it is not resolved yet
      */
     static ClusterLoadAssignment of(
             ResourceName name,
@@ -71,9 +74,9 @@ final class EndpointForm {
         List<InstanceState> fitting = fitting(name, service, definer);
         int[] priorities = Zones.priorities(fitting, viewer, subject);
         boolean byWeight = !viewer.isProxy() && BalancingForm.isWeighted(subject.balancing());
-        // Envoy's round robin goes by weights, that of all other callers does not.
+        // Envoy's round robin uses weights, but that of all other clients does not.
         boolean inTurn = subject.balancing() == Balancing.BALANCING_ROUND_ROBIN;
-        // A process that came back under another id is registered twice until its old instance lapses.
+        // A process that restarted under another id is registered twice until its old instance expires.
         Set<String> taken = new HashSet<>();
         Map<Spot, List<LbEndpoint>> spots = new TreeMap<>();
         int heaviest = fitting.stream()
@@ -138,7 +141,7 @@ final class EndpointForm {
         Locality.Builder locality =
                 Locality.newBuilder().setRegion(spot.region()).setZone(spot.zone());
         if (spot.weight() > 0) {
-            // Places of one priority must differ.
+            // Localities with the same priority must be distinct.
             locality.setSubZone("weight " + spot.weight());
         }
         return LocalityLbEndpoints.newBuilder()
@@ -147,7 +150,7 @@ final class EndpointForm {
                 .addAllLbEndpoints(endpoints);
     }
 
-    /** Whether an instance is well, rather than called because the service is protected. */
+    /** Whether an instance is healthy, as opposed to being included only by the service's protection threshold. */
     static boolean isWell(InstanceState state) {
         return state.getStatus() != HealthStatus.HEALTH_STATUS_CRITICAL;
     }

@@ -8,7 +8,7 @@ import dev.store.server.compat.xds.v3.UpstreamTlsContext;
 import dev.store.server.settings.Endpoint;
 import java.util.List;
 
-/** The file that Envoy begins with. */
+/** Generates the bootstrap file for Envoy. */
 final class EnvoyBootstrap {
     private static final String TYPES = "type.googleapis.com/";
     private static final String SYSTEM_FILE = "/etc/ssl/certs/ca-certificates.crt";
@@ -16,7 +16,7 @@ final class EnvoyBootstrap {
     /** The cluster of the members, under a name that no service can have. */
     private static final String CONTROL_PLANE = "store+members";
 
-    /** Envoy's own bound of 100 has it refuse all routes for an expression as common as that of a hash. */
+    /** With Envoy's default limit of 100, an ordinary expression such as one for a hash makes it reject all routes. */
     private static final int REGEX_PROGRAM_SIZE = 1_000_000;
 
     private final XdsBootstrapRequest request;
@@ -27,7 +27,11 @@ final class EnvoyBootstrap {
         this.members = members;
     }
 
-    /** @param node what every client says of itself */
+    /**
+     * Builds the file.
+     *
+     * @param node the node identity, which is the same for all types of client
+     */
     ObjectNode file(ObjectNode node) {
         ObjectNode file = node.objectNode();
         Endpoint listen = Bootstrap.listen(request.getListen());
@@ -44,12 +48,12 @@ final class EnvoyBootstrap {
                 .putObject("envoy_grpc")
                 .put("cluster_name", CONTROL_PLANE)
                 .put("authority", "store")
-                // Else it comes back up to 30 s after the members do.
+                // With the default backoff, Envoy would reconnect up to 30 s after the members are back.
                 .putObject("retry_policy")
                 .putObject("retry_back_off")
                 .put("base_interval", "0.25s")
                 .put("max_interval", "3s");
-        // It lists all its extensions, which are tens of kilobytes.
+        // Envoy lists all its extensions in the node, which takes tens of kilobytes.
         stream.put("set_node_on_first_message_only", true);
         for (String kind : List.of("cds_config", "lds_config")) {
             dynamic.putObject(kind).put("resource_api_version", "V3").putObject("ads");
@@ -66,7 +70,7 @@ final class EnvoyBootstrap {
 
     private void controlPlane(ObjectNode cluster) {
         cluster.put("name", CONTROL_PLANE).put("type", "STRICT_DNS").put("connect_timeout", "1s");
-        // Else a name with addresses of both families is dialed by IPv6 alone.
+        // By default, a name with both IPv4 and IPv6 addresses is dialed only over IPv6.
         cluster.put("dns_lookup_family", "V4_PREFERRED");
         ObjectNode assignment = cluster.putObject("load_assignment").put("cluster_name", CONTROL_PLANE);
         ArrayNode endpoints = assignment.putArray("endpoints").addObject().putArray("lb_endpoints");
@@ -111,7 +115,7 @@ final class EnvoyBootstrap {
         }
     }
 
-    /** Unless it is told names, Envoy takes whoever has any certificate of the authorities for a member. */
+    /** Without SAN matchers, Envoy would accept any certificate from the CAs as a member's. */
     private void names(ArrayNode matchers) {
         List<String> names = request.getServerName().isEmpty()
                 ? members.stream().map(Endpoint::host).distinct().toList()

@@ -10,9 +10,12 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The ACK, NACK and nonce state of one kind of resources on one stream. Used only by the stream's pump. */
+/** The ACK, NACK and nonce state of one resource type on one stream. Used only by the stream's pump. */
 final class Exchange {
-    /** The most unanswered responses that are remembered. If the client rejects an older one, everything is sent again. */
+    /**
+     * The maximum number of unacknowledged responses that are remembered. If the client rejects an older one,
+     * everything is sent again.
+     */
     private static final int MAX_IN_FLIGHT = 16;
 
     private record Response(long nonce, List<Followed> items, List<String> removed, boolean whole) {}
@@ -42,14 +45,14 @@ final class Exchange {
         return subscription;
     }
 
-    /** Whether this is the first request about the kind. */
+    /** Whether this is the first request for the resource type. */
     boolean isFirst() {
         boolean first = !asked;
         asked = true;
         return first;
     }
 
-    /** The client follows all there is, whatever it is called. */
+    /** Makes this a wildcard subscription. */
     void followAll() {
         all = true;
     }
@@ -58,12 +61,12 @@ final class Exchange {
         return all;
     }
 
-    /** Whether the client has answered every response, and nothing waits to be sent again. */
+    /** Whether the client has sent an ACK or NACK for every response, and nothing waits to be sent again. */
     boolean isSettled() {
         return answered && !subscription.hasRetries();
     }
 
-    /** Whether the client has rejected the last response that it answered. */
+    /** Whether the client's last reply was a NACK. */
     boolean hasRefused() {
         return lastRejection != null;
     }
@@ -73,12 +76,18 @@ final class Exchange {
         return rejected.keySet().stream().anyMatch(item -> item.name().written().equals(name));
     }
 
-    /** The next part of a rejected response; null if there is none, or if the client must answer earlier parts first. */
+    /**
+     * The next part of a rejected response; null if there is none, or if the client must reply to earlier parts first.
+     */
     Subscription.@Nullable Update nextRetry() {
         return inFlight.size() < MAX_IN_FLIGHT / 2 ? subscription.nextRetry() : null;
     }
 
-    /** @param whole whether the response held all resources of its kind */
+    /**
+     * Records a response that was sent.
+     *
+     * @param whole whether the response held all resources of its type
+     */
     void sent(long by, long revision, Subscription.Update update, boolean whole) {
         answered = false;
         nonce = Long.toString(by);
@@ -89,7 +98,10 @@ final class Exchange {
         inFlight.add(new Response(by, update.items(), update.removed(), whole));
     }
 
-    /** Whether a request answers the last response. An earlier answer was sent before the client knew of that response. */
+    /**
+     * Whether a nonce is that of the last response. A request with an older nonce was sent before the client got that
+     * response.
+     */
     boolean isLast(String by) {
         return Objects.equals(nonce, by);
     }
@@ -177,7 +189,11 @@ final class Exchange {
         return rejected.isEmpty() ? Stream.ofNullable(lastRejection) : rejected.values().stream();
     }
 
-    /** @param rejections those of all kinds */
+    /**
+     * Describes the state for {@code store xds clients}.
+     *
+     * @param rejections the rejections of all resource types
+     */
     XdsClientKind describe(List<Rejection> rejections) {
         XdsClientKind.Builder state = XdsClientKind.newBuilder()
                 .setKind(kind.label())

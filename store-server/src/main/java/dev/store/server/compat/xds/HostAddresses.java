@@ -18,13 +18,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * IP addresses of the hosts on which instances run, for clients take no names for endpoints. A name is looked up when it is needed
- * first, and again every now and then; those who see its service are told when its address is known, or another one.
+ * Resolves the host names of instances to IP addresses, because xDS endpoints cannot be names. A name is resolved on
+ * first use and then periodically. Subscribers of its services are notified when its address becomes known or changes.
  */
 final class HostAddresses {
     private static final long PATIENCE_MS = 5_000;
 
-    /** So long a name may hold up the endpoints of its service when it is needed first. */
+    /** How long the first lookup of a name may delay the endpoints of its service. */
     private static final long FIRST_MS = 1_000;
 
     private final NameLookups lookups;
@@ -32,20 +32,24 @@ final class HostAddresses {
     private final Map<String, Host> hosts = new ConcurrentHashMap<>();
     private final AtomicLong changes = new AtomicLong();
 
-    /** A name, and the services that have instances there. */
+    /** A host name, and the services that have instances on it. */
     private static final class Host {
         final Set<Place> places = ConcurrentHashMap.newKeySet();
         volatile @Nullable String address;
         volatile boolean looked;
     }
 
-    /** @param changed is told of services whose instances have got other addresses */
+    /**
+     * Creates the resolver.
+     *
+     * @param changed is called for each service whose instances have new addresses
+     */
     HostAddresses(NameLookups lookups, Consumer<Place> changed) {
         this.lookups = lookups;
         this.changed = changed;
     }
 
-    /** The IP address of a host, given as such or by name; null if it has none. Never blocks. */
+    /** The IP address of a host, which may be a literal or a name; null if it is unresolved. Never blocks. */
     @Nullable
     String find(String name) {
         if (!HostAddress.isName(name)) {
@@ -56,8 +60,8 @@ final class HostAddresses {
     }
 
     /**
-     * Whether all is known of the hosts of a service that there is to know. If not, they are looked up, and whoever was to be told of
-     * changes is told.
+     * Whether the first lookup has finished or timed out for all host names of a service. Starts the missing lookups,
+     * which notify the listener when they finish.
      */
     boolean know(KnownService service, Place place) {
         boolean all = true;
@@ -79,12 +83,12 @@ final class HostAddresses {
         return NetUtil.isValidIpV4Address(name) || NetUtil.isValidIpV6Address(name);
     }
 
-    /** Rises whenever a name has got another address. */
+    /** A counter that rises whenever the address of a name changes. */
     long changes() {
         return changes.get();
     }
 
-    /** Looks all names up again, and forgets those of services that nobody follows. */
+    /** Resolves all names again, and drops those whose services have no subscribers. */
     void refresh(Predicate<Place> isFollowed) {
         hosts.forEach((name, host) -> {
             host.places.removeIf(place -> !isFollowed.test(place));
@@ -98,7 +102,7 @@ final class HostAddresses {
     }
 
     private void lookUp(String name, Host host) {
-        // A name that is not found keeps the address that it had.
+        // A name that cannot be resolved keeps its previous address.
         var unused = lookups.find(name, PATIENCE_MS).whenComplete((found, failure) -> {
             if (found == null) {
                 looked(host);

@@ -16,11 +16,19 @@ import dev.store.server.compat.xds.v3.VirtualHost;
 import dev.store.server.core.traffic.HostPatterns;
 import dev.store.server.settings.Endpoint;
 
-/** What an application with gRPC listens by, see <a href="https://github.com/grpc/proposal/blob/master/A36-xds-for-servers.md">A36</a>. */
+/**
+ * Builds the listener resource of a gRPC server; see <a
+ * href="https://github.com/grpc/proposal/blob/master/A36-xds-for-servers.md">gRFC A36</a>.
+ */
 final class InboundForm {
     private InboundForm() {}
 
-    /** @param known whether it may know of its service; else it serves nobody without a certificate, as its policy may say so */
+    /**
+     * Builds the listener.
+     *
+     * @param known whether the server may read its service. If not, it must require client certificates, because its
+     *     policy might
+     */
     static Listener of(ResourceName name, Subject subject, Viewer viewer, boolean known) {
         Endpoint listen = Endpoint.parse(name.port());
         HttpConnectionManager manager = HttpConnectionManager.newBuilder()

@@ -13,9 +13,9 @@ import dev.store.server.compat.xds.v3.Listener;
 import dev.store.server.compat.xds.v3.Rds;
 import dev.store.server.compat.xds.v3.Router;
 
-/** Listeners: what an application with gRPC asks for by the name of its target. */
+/** Builds the listener resources (LDS) that gRPC clients request by the name of their target. */
 final class ListenerForm {
-    /** Whatever is asked for is asked for over the same stream. */
+    /** The config source for resources that come over the same ADS stream. */
     static final ConfigSource SAME_STREAM = ConfigSource.newBuilder()
             .setAds(AggregatedConfigSource.getDefaultInstance())
             .setResourceApiVersion(ApiVersion.V3)
@@ -25,12 +25,12 @@ final class ListenerForm {
 
     private ListenerForm() {}
 
-    /** Says that the routes of a service are called as it is. */
+    /** A listener that refers to the route table of the same name. */
     static Listener of(ResourceName name) {
         HttpConnectionManager manager = HttpConnectionManager.newBuilder()
                 .setStatPrefix(name.service())
                 .setRds(Rds.newBuilder().setConfigSource(SAME_STREAM).setRouteConfigName(name.written()))
-                // Does nothing where a route asks for no faults.
+                // Has no effect on routes without fault injection.
                 .addHttpFilters(filter(FAULT, HTTPFault.getDefaultInstance()))
                 .addHttpFilters(filter("envoy.filters.http.router", Router.getDefaultInstance()))
                 .build();

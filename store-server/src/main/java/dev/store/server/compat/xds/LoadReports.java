@@ -17,11 +17,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
- * Where clients would tell how much they call, which they are never asked. Only one that could be asked counts its calls, if it is
- * grpc-java, and so keeps within a breaker.
+ * A load reporting service (LRS) that never asks for reports. It exists because grpc-java counts its calls, and so
+ * applies a circuit breaker, only if the cluster has an LRS server.
  */
 final class LoadReports implements BindableService {
-    /** Says that reports would go to the member that sends the resource. */
+    /** Directs load reports to the member that sends the resource. */
     static final ConfigSource HERE = ConfigSource.newBuilder()
             .setSelf(SelfConfigSource.getDefaultInstance())
             .setResourceApiVersion(ApiVersion.V3)
@@ -30,7 +30,11 @@ final class LoadReports implements BindableService {
     private final Executor executor;
     private final Set<Unasked> streams = ConcurrentHashMap.newKeySet();
 
-    /** @param executor runs the turns of streams */
+    /**
+     * Creates the service.
+     *
+     * @param executor runs the pumps of the streams
+     */
     LoadReports(Executor executor) {
         this.executor = executor;
     }

@@ -12,7 +12,7 @@ import dev.store.server.core.traffic.PolicyNotes;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** What calls a route is for. */
+/** Builds the match conditions of xDS routes. */
 final class MatchForm {
     static final RouteMatch ALL = RouteMatch.newBuilder().setPrefix("/").build();
 

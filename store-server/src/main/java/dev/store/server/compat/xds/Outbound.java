@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The listener, clusters, rate limits and route table of one proxy. Used only by the stream's pump. */
 final class Outbound {
     /**
-     * What is kept of an {@link OutboundPlan}, whose routes would take much memory for each proxy.
+     * The retained part of an {@link OutboundPlan}, whose routes would take much memory for each proxy.
      *
      * @param filters by name
      */
@@ -70,7 +70,8 @@ final class Outbound {
         while (next == null) {
             OutboundPlan plan = new OutboundPlan(scope, resources.outline(), client, isReadable, isolation::choose);
             Shape routes = plan.routes(resources);
-            // A table that the proxy has already answered is not sent again, so its answer is applied here.
+            // A table that the proxy has already accepted or rejected is not sent again, so that result is applied
+            // here.
             boolean tryAnother = routes.version().equals(acceptedVersion)
                     ? isolation.accepted(plan.policies())
                     : routes.version().equals(rejectedVersion)
@@ -97,9 +98,9 @@ final class Outbound {
     }
 
     /**
-     * Applies the proxy's answer to a response with routes, and tells whether the table must be planned again.
+     * Applies the proxy's ACK or NACK of a route table, and returns whether the table must be planned again.
      *
-     * @param error null if the proxy has accepted the response
+     * @param error null for an ACK
      */
     boolean answered(String nonce, @Nullable String error, long atMs) {
         Planned table = sent;

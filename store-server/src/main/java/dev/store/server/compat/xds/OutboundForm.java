@@ -22,9 +22,9 @@ import dev.store.server.settings.Endpoint;
 import java.util.Map;
 import java.util.Objects;
 
-/** The listener of a proxy, and its routes: a host for each service. */
+/** Builds a proxy's outbound listener and its route table, which has a virtual host for each service. */
 final class OutboundForm {
-    /** Limits a caller that opens a request and never completes its headers, now that idle streams stay open. */
+    /** Limits a caller that opens a request and never completes its headers, because idle streams have no timeout. */
     private static final long HEADERS_TIMEOUT_MINUTES = 5;
 
     private OutboundForm() {}
@@ -33,7 +33,8 @@ final class OutboundForm {
         Endpoint listen = Endpoint.parse(scope.listen());
         HttpConnectionManager manager = HttpConnectionManager.newBuilder()
                 .setStatPrefix(Scope.OUTBOUND)
-                // Only a policy's timeout ends a request. Envoy's default would end any that is quiet for five minutes.
+                // Only a policy's timeout applies. Envoy's default would reset any stream that is idle for five
+                // minutes.
                 .setStreamIdleTimeout(Durations.ZERO)
                 .setRequestHeadersTimeout(Durations.fromMinutes(HEADERS_TIMEOUT_MINUTES))
                 .setNormalizePath(BoolValue.of(true))
@@ -63,7 +64,11 @@ final class OutboundForm {
                 .build();
     }
 
-    /** @param forms the routes of each service, by its id in the table */
+    /**
+     * Builds the route table.
+     *
+     * @param forms the routes of each service, by its id in the table
+     */
     static RouteConfiguration routes(HostTable table, Map<String, RouteForm> forms) {
         RouteConfiguration.Builder routes =
                 RouteConfiguration.newBuilder().setName(Scope.OUTBOUND).setIgnorePortInHostMatching(true);

@@ -24,8 +24,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * What a proxy is to route, computed from one look at the policies. Its clusters, rate limits and route table therefore fit
- * together, even if a policy changes while they are sent.
+ * A proxy's routing plan, computed from one snapshot of the policies. Its clusters, rate limits and route table
+ * therefore fit together, even if a policy changes while they are sent.
  */
 final class OutboundPlan {
     /** Determines the route table, so that proxies with equal inputs share one copy of it. */
@@ -45,7 +45,11 @@ final class OutboundPlan {
     private final Set<String> clusters = new TreeSet<>();
     private final Map<String, SortedMap<String, TrafficRateLimit>> limits = new HashMap<>();
 
-    /** @param choose the policy to use for a service, given the current one */
+    /**
+     * Computes the plan.
+     *
+     * @param choose gives the policy to use for a service, given the current one
+     */
     OutboundPlan(
             Scope scope,
             Outline outline,

@@ -19,7 +19,7 @@ final class Outline {
     private final KnownServices services;
     private final TrafficPolicies policies;
 
-    /** For each namespace that a proxy follows: its services, and whether each has a separate gRPC port. */
+    /** For each namespace that a proxy subscribes to: its services, and whether each has a separate gRPC port. */
     private final Map<String, Map<String, Boolean>> followed = new ConcurrentHashMap<>();
 
     Outline(KnownServices services, TrafficPolicies policies) {
@@ -41,7 +41,7 @@ final class Outline {
     }
 
     /**
-     * Records that a service may have changed, and tells whether route tables are affected.
+     * Records that a service may have changed, and returns whether route tables are affected.
      *
      * @param steered whether its policy has changed
      */
@@ -58,7 +58,7 @@ final class Outline {
         return !grpcPort.equals(known.put(place.service(), grpcPort)) || steered;
     }
 
-    /** Anything may have changed. */
+    /** Reloads all tracked namespaces, because anything may have changed. */
     void replaced() {
         followed.keySet().forEach(this::follow);
     }
@@ -82,7 +82,7 @@ final class Outline {
         return followed.getOrDefault(place.namespace(), Map.of()).getOrDefault(place.service(), false);
     }
 
-    /** The policy that a client is to follow; the default instance if there is none. */
+    /** The policy that applies to a client; the default instance if there is none. */
     TrafficVersion policy(Place place, Instance client) {
         return Objects.requireNonNullElse(
                 policies.policyFor(client, place.namespace(), place.service()), TrafficVersion.getDefaultInstance());

@@ -31,7 +31,11 @@ final class PolicyIsolation {
     static final TrafficVersion OMITTED =
             TrafficVersion.newBuilder().setRevision(Long.MIN_VALUE).build();
 
-    /** @param variants the revisions of the policy and of its substitutes that the proxy has rejected */
+    /**
+     * A policy that the proxy rejects.
+     *
+     * @param variants the revisions of the policy and of its substitutes that the proxy has rejected
+     */
     private record Blame(long revision, Set<Long> variants, Rejection rejection) {}
 
     private final Map<Place, Blame> blamed = new HashMap<>();
@@ -89,7 +93,7 @@ final class PolicyIsolation {
                 .flatMap(ProxyRegex::in);
     }
 
-    /** Records the policies of an accepted table, and tells whether another table must be tried. */
+    /** Records the policies of an accepted table, and returns whether another table must be tried. */
     boolean accepted(Map<Place, TrafficVersion> table) {
         accepted = table;
         blamed.keySet().retainAll(table.keySet());
@@ -98,7 +102,7 @@ final class PolicyIsolation {
         return released;
     }
 
-    /** Records the policies of a rejected table, and tells whether there is another table to try. */
+    /** Records the policies of a rejected table, and returns whether there is another table to try. */
     boolean rejected(Map<Place, TrafficVersion> table, String reason, long atMs) {
         Map<Place, TrafficVersion> before = accepted == null ? Map.of() : accepted;
         List<Map.Entry<Place, TrafficVersion>> suspects = table.entrySet().stream()

@@ -23,7 +23,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What only proxies do with calls on a route: they change them, copy them, send them elsewhere. */
+/**
+ * Adds the route features that only proxies support: header changes, rewrites, mirroring, redirects and rate limits.
+ */
 final class ProxyRoute {
     private static final int ALL_PERCENT = 100;
 
@@ -47,7 +49,11 @@ final class ProxyRoute {
         }
     }
 
-    /** @param mirrorCluster ignored if the route has no mirror */
+    /**
+     * Adds rewrites and mirroring.
+     *
+     * @param mirrorCluster ignored if the route has no mirror
+     */
     static void complete(RouteAction.Builder action, FlatRoute flat, String mirrorCluster) {
         TrafficRoute route = flat.action();
         if (isPrefixRewrite(flat)) {
@@ -93,7 +99,7 @@ final class ProxyRoute {
     }
 
     private static void add(List<HeaderValueOption> to, Map<String, String> headers, HeaderAppendAction action) {
-        // In order, so that equal routes have equal bytes.
+        // Sorted, so that equal routes have equal bytes.
         new TreeMap<>(headers)
                 .forEach((name, value) -> to.add(HeaderValueOption.newBuilder()
                         .setHeader(HeaderValue.newBuilder().setKey(name).setValue(literal(value)))
@@ -102,7 +108,7 @@ final class ProxyRoute {
                         .build()));
     }
 
-    /** Envoy reads {@code %NAME%} as an order to fill something in, even from its environment. */
+    /** Escapes percent signs. Envoy would expand {@code %NAME%}, even from its environment variables. */
     private static String literal(String value) {
         return value.replace("%", "%%");
     }

@@ -12,27 +12,33 @@ import dev.store.server.core.tls.HandedCertificates;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What proxies are handed of this member's files: each the certificate that has the name of the user whom it has proved to be. No
- * request names a file, and all connections are encrypted where there are any. While rights are not enforced nobody gets a key:
- * anybody could make himself a token of any user.
+ * Serves certificates to proxies (SDS) from this member's files. A proxy gets the certificate that is named after its
+ * authenticated user.
+ *
+ * <p>No request names a file, and all connections are encrypted if such files are configured. No key is served unless
+ * access control is enforced, because any caller could otherwise create a token for any user.
  */
 final class ProxySecrets {
-    /** What a proxy's own certificate is called in its clusters. */
+    /** The secret name of a proxy's own certificate. */
     static final String CERTIFICATE = "certificate";
 
-    /** The same for those who vouch for others. */
+    /** The secret name of the CA bundle. */
     static final String AUTHORITIES = "authorities";
 
     private final @Nullable HandedCertificates files;
     private final Gate gate;
 
-    /** @param files null if nobody has any */
+    /**
+     * Creates the secret source.
+     *
+     * @param files null if no proxy certificates are configured
+     */
     ProxySecrets(@Nullable HandedCertificates files, Gate gate) {
         this.files = files;
         this.gate = gate;
     }
 
-    /** Whether there is a certificate for somebody. */
+    /** Whether there is a certificate for the caller. */
     boolean has(Caller caller) {
         return pair(caller) != null;
     }
@@ -43,7 +49,7 @@ final class ProxySecrets {
                 : files.of(caller.principal());
     }
 
-    /** What somebody asks for; null if there is none for him. */
+    /** The named secret for the caller; null if there is none. */
     @Nullable
     Shape get(String name, Caller caller) {
         HandedCertificates.Pair pair = pair(caller);

@@ -33,10 +33,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stream of a client, whichever of the two protocols it speaks: what it follows, and what of that has changed.
+ * The part of an ADS stream that the state-of-the-world and delta protocols share: the client's subscriptions, and the
+ * changes that it has not been sent yet.
  *
  * @param <Q> requests
- * @param <A> answers
+ * @param <A> responses
  */
 abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
     private static final int REASON_CHARACTERS = 1_024;
@@ -90,23 +91,23 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
         wake();
     }
 
-    /** Anything may have changed. */
+    /** Marks all resources as possibly changed. */
     final void allChanged() {
         allChanged = true;
         wake();
     }
 
-    /** What there is to say about the client; the same object until it says something else. */
+    /** The description of the client. It is the same object until the client identifies itself. */
     final XdsClient about() {
         return about;
     }
 
-    /** What the client has rejected, as of the last turn. */
+    /** The client's rejections, as of the last run of the pump. */
     final List<Rejection> rejections() {
         return rejections;
     }
 
-    /** The client, and how it stands with each kind of resources. */
+    /** Describes the client, with its ACK state for each resource type. */
     final XdsClient describe() {
         synchronized (exchanges) {
             XdsClient.Builder client = about.toBuilder();
@@ -115,7 +116,7 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
         }
     }
 
-    /** Tells of all that the client has, in the order of kinds and names. */
+    /** Visits all resources that the client has, ordered by type and name. */
     final void forEachSent(Sent to) {
         synchronized (exchanges) {
             exchanges.forEach((kind, exchange) ->
@@ -123,14 +124,14 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
         }
     }
 
-    /** Takes a resource that a client has. */
+    /** Receives a resource that a client has. */
     interface Sent {
         void accept(ResourceKind kind, ResourceName name, Shape shape);
     }
 
     @Override
     protected final void work() {
-        // People ask how the client stands from other threads.
+        // Other threads read the client's state for the listing and dump commands.
         synchronized (exchanges) {
             turn();
             rejections = exchanges.values().stream().flatMap(this::rejections).toList();
@@ -161,16 +162,16 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
     protected abstract void take(Q request);
 
     /**
-     * The next answer about a kind; null if there is nothing to say.
+     * The next response for a resource type; null if there is nothing to send.
      *
-     * @param reached revision that all views show
+     * @param reached the revision that all views have reached
      */
     protected abstract @Nullable A next(Exchange exchange, long reached);
 
     /**
-     * The client says who it is, with its first request.
+     * Identifies the client from its first request.
      *
-     * @param seen revision that another member has shown it before; 0 for none
+     * @param seen the revision that the client got from another member; 0 for none
      */
     protected final void begin(Node node, long seen) {
         if (viewer != null) {
@@ -194,7 +195,7 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
         var unused = fresh.whenComplete((revision, failure) -> wake());
     }
 
-    /** Whether this member shows what the client has seen already. */
+    /** Whether this member has caught up with what the client has already seen. */
     private boolean isFresh() {
         if (!fresh.isDone()) {
             return false;
@@ -207,12 +208,12 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
         }
     }
 
-    /** What is said about a kind; made when the client speaks of it first. */
+    /** The ACK state of a resource type, which is created on the client's first request for it. */
     protected final Exchange exchange(ResourceKind kind) {
         return exchanges.computeIfAbsent(kind, Exchange::new);
     }
 
-    /** Follows a resource; a name that nothing can have is passed over. */
+    /** Subscribes to a resource. An invalid name is ignored. */
     protected final void follow(Exchange exchange, String written) {
         Subscription subscription = exchange.subscription();
         ResourceName name = subscription.names().contains(written) ? null : name(exchange.kind(), written);
@@ -230,7 +231,7 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
         name.places().forEach(place -> parts.proxies().follow(place, item));
     }
 
-    /** Follows a resource no more. Null if it did not follow it. */
+    /** Unsubscribes from a resource. Returns null if the client was not subscribed. */
     protected final @Nullable Followed leave(Exchange exchange, String written) {
         Followed item = exchange.subscription().drop(written);
         if (item != null) {
@@ -263,7 +264,7 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
         }
     }
 
-    /** Follows whatever there is of a kind for this client: a proxy does so with its listeners and clusters. */
+    /** Subscribes to all resources of a type (wildcard), as a proxy does for listeners and clusters. */
     protected final void followAll(Exchange exchange) {
         exchange.followAll();
         if (exchange.kind() == ResourceKind.LISTENER) {
@@ -273,7 +274,10 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
         }
     }
 
-    /** Follows the clusters that routes lead to now. The others stay until the client has the new routes. */
+    /**
+     * Subscribes to the clusters that the current routes lead to. The other clusters stay until the client has the new
+     * routes.
+     */
     private void findClusters() {
         Exchange clusters = exchanges.get(ResourceKind.CLUSTER);
         Outbound of = outbound;
@@ -290,14 +294,14 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
     private void noteChanges() {
         boolean all = allChanged;
         if (all || namespaceChanged) {
-            // Each before looking, so that what changes afterwards is noted again.
+            // The flags are cleared before the state is read, so that a later change sets them again.
             allChanged = false;
             namespaceChanged = false;
             if (outbound != null) {
                 outbound.invalidate();
             }
             findClusters();
-            // Their own notification may come a turn later, when the old clusters would be gone.
+            // Their own notification may come in the next run of the pump, when the old clusters would be gone.
             Stream.of(ResourceKind.FILTER, ResourceKind.ROUTES)
                     .flatMap(kind -> Stream.ofNullable(exchanges.get(kind)))
                     .forEach(exchange -> exchange.subscription().allChanged());
@@ -335,7 +339,7 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
 
     private void write(@Nullable Exchange exchange) {
         while (exchange != null && isWritable() && !order.waitsForClusters(exchange)) {
-            // Looked up before the resources, so that they show at least as much.
+            // The revision is read before the resources, so that they are at least that new.
             A answer = next(exchange, parts.shown().reached());
             if (answer == null) {
                 break;
@@ -345,9 +349,9 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
     }
 
     /**
-     * What is to be sent of a kind; null if there is nothing.
+     * The next update for a resource type; null if there is none.
      *
-     * @param whole whether the client takes what is missing for deleted
+     * @param whole whether the client treats resources that are missing from a response as deleted
      */
     protected final Subscription.@Nullable Update update(Exchange exchange, boolean whole) {
         Subscription.Update retry = exchange.nextRetry();
@@ -359,7 +363,7 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
         return update;
     }
 
-    /** The client says that it has a resource in this version, from another stream. */
+    /** Records that the client has a version of a resource from an earlier stream. */
     protected final void has(Exchange exchange, String name, String version) {
         if (exchange.kind() == ResourceKind.CLUSTER
                 && exchange.isAll()
@@ -400,7 +404,7 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
                 : parts.resources().get(kind, name, viewer(), client, isReadable(name));
     }
 
-    /** Whether a name is that of a subset which its policy has no more. */
+    /** Whether a name refers to a subset that its policy no longer has. */
     private boolean isDropped(@Nullable ResourceName name) {
         return name != null && parts.resources().lacksSubset(name, client) && isReadable(name);
     }
@@ -455,7 +459,7 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
     protected final Viewer viewer() {
         Viewer known = viewer;
         if (known == null) {
-            throw new IllegalStateException("the client has not said who it is");
+            throw new IllegalStateException("the client has not sent its node identity yet");
         }
         return known;
     }

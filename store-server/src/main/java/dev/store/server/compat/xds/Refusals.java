@@ -5,7 +5,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts what clients could not take over. */
+/** Counts the NACKs of xDS clients by resource type. */
 final class Refusals {
     private final Map<ResourceKind, AtomicLong> counts = new EnumMap<>(ResourceKind.class);
 
@@ -21,6 +21,6 @@ final class Refusals {
 
     void measure(Figures figures) {
         counts.forEach((kind, count) -> figures.counter(
-                "store_xds_refusals", "Answers that clients of xDS refused.", count.get(), "kind", kind.label()));
+                "store_xds_refusals", "Responses that xDS clients rejected (NACKs).", count.get(), "kind", kind.label()));
     }
 }

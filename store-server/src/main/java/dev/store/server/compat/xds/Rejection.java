@@ -13,7 +13,9 @@ import java.util.TreeMap;
  * @param reason the client's error message
  */
 record Rejection(ResourceKind kind, String culprit, String reason, long atMs) {
-    /** The most rejections that are listed for one client and kind, and in the status of a member. */
+    /**
+     * The maximum number of rejections that are listed for one client and resource type, and in the status of a member.
+     */
     static final int SHOWN = 10;
 
     private static final int SHOWN_REASON_CHARACTERS = 200;

@@ -10,8 +10,8 @@ import dev.store.server.compat.xds.v3.TypedExtensionConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kinds of resources, in the order in which changes are sent: what others refer to comes first, so that no route leads to a cluster
- * that is not there.
+ * The xDS resource types, in the order in which changes are sent. A resource comes before those that refer to it, so
+ * that no route leads to a missing cluster.
  */
 enum ResourceKind {
     SECRET("secrets", Secret.getDefaultInstance(), false),
@@ -33,7 +33,7 @@ enum ResourceKind {
         this.whole = whole;
     }
 
-    /** Null for what Store has nothing of. */
+    /** The type with this URL; null if Store does not serve it. */
     static @Nullable ResourceKind of(String url) {
         for (ResourceKind kind : values()) {
             if (kind.url.equals(url)) {
@@ -43,7 +43,7 @@ enum ResourceKind {
         return null;
     }
 
-    /** What people call it. */
+    /** The name in metrics and command output. */
     String label() {
         return label;
     }
@@ -52,7 +52,10 @@ enum ResourceKind {
         return url;
     }
 
-    /** Whether an answer must hold all that is subscribed: clients take what is missing for deleted. */
+    /**
+     * Whether a state-of-the-world response must hold all subscribed resources, because clients treat missing ones as
+     * deleted.
+     */
     boolean isWhole() {
         return whole;
     }

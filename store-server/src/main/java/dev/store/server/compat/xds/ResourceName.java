@@ -10,26 +10,26 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a resource is called: {@code [NAMESPACE/]SERVICE[/PORT][#SUBSET[@SERVICE]]}, with a port only after a namespace, and a
- * service after the subset if another one's policy says what belongs to it. Names of services hold neither slashes nor hashes.
+ * A parsed xDS resource name: {@code [NAMESPACE/]SERVICE[/PORT][#SUBSET[@SERVICE]]}. A port is allowed only after a
+ * namespace. The service after the subset is given if another service's policy defines the subset. Service names
+ * contain neither {@code /} nor {@code #}.
  *
- * <p>Endpoints that are called with TLS have a name of their own, {@code …#[SUBSET]#tls}: so a client never takes ports of the one
- * kind for those of the other while it hears of a change. What an instance of a service listens by is called {@code
- * server:NAMESPACE/SERVICE/IP:PORT}.
+ * <p>Endpoints that are called with TLS have a separate name, {@code …#[SUBSET]#tls}, so that a client never mixes up
+ * TLS and plaintext ports during an update. The listener of a server is named {@code server:NAMESPACE/SERVICE/IP:PORT}.
  *
- * @param written the name as the client wrote it, which the resource must bear
- * @param base the same without the subset
- * @param namespace of the client if the name has none
- * @param port name of the port, or where a server listens; empty for the first one that fits
- * @param subset of the service's instances; empty for all
- * @param definer service whose policy names the subset
+ * @param written the name as the client wrote it, which the resource must have
+ * @param base the name without the subset
+ * @param namespace the client's namespace if the name has none
+ * @param port the port name, or a server's listen address; empty for the first suitable port
+ * @param subset the subset of the service's instances; empty for all
+ * @param definer the service whose policy defines the subset
  */
 record ResourceName(
         String written, String base, String namespace, String service, String port, String subset, String definer) {
-    /** What names begin with that servers listen by. */
+    /** The prefix of the names of server listeners. */
     static final String SERVER = "server:";
 
-    /** Where certificates change; no service lies there. */
+    /** The key under which certificate changes are announced. It cannot be the key of a service. */
     static final Place SECRETS = new Place("", "secrets");
 
     private static final String TLS = "#tls";
@@ -37,20 +37,20 @@ record ResourceName(
     private static final int PARTS = 3;
     private static final int CHARACTERS = 4 * Limits.DISCOVERY_NAME_CHARACTERS;
 
-    /** A service, or with an empty one all of a namespace. */
+    /** Identifies a service. An empty service name stands for all services of the namespace. */
     record Place(String namespace, String service) {}
 
-    /** What is about all services of a namespace. */
+    /** The name of a resource that covers all services of a namespace. */
     static ResourceName ofAll(String written, String namespace) {
         return new ResourceName(written, written, namespace, "", "", "", "");
     }
 
-    /** What is of a client itself, wherever it looks for services. */
+    /** The name of a secret, which belongs to the client and not to a namespace. */
     static ResourceName ofSecret(String written) {
         return new ResourceName(written, written, SECRETS.namespace(), SECRETS.service(), "", "", SECRETS.service());
     }
 
-    /** Null if nothing can be called like this. */
+    /** Parses a name; null if it is invalid. */
     static @Nullable ResourceName parse(String written, String ownNamespace) {
         if (isServer(written)) {
             ResourceName listening = parse(written.substring(SERVER.length()), "");
@@ -81,7 +81,7 @@ record ResourceName(
                 at < 0 ? service : subset.substring(at + 1));
     }
 
-    /** No namespace has a colon, and the name of a service alone no slashes. */
+    /** This is unambiguous: a namespace has no colon, and a service name has no slash. */
     private static boolean isServer(String written) {
         return written.startsWith(SERVER) && written.indexOf('/') > 0;
     }
@@ -102,17 +102,17 @@ record ResourceName(
         return new ResourceName(other, base, namespace, service, port, subset, definer);
     }
 
-    /** Whether it is what an instance listens by, rather than what others call it by. */
+    /** Whether this is the name of a server's listener. */
     boolean isServer() {
         return isServer(written);
     }
 
-    /** Whether it is that of endpoints which are called with TLS. */
+    /** Whether this is the name of endpoints that are called with TLS. */
     boolean isEncrypted() {
         return isEncrypted(written);
     }
 
-    /** What the endpoints of a cluster are called where they are called with TLS. */
+    /** The name of a cluster's endpoints when they are called with TLS. */
     static String encrypted(String written) {
         return written + (written.indexOf('#') < 0 ? "#" : "") + TLS;
     }

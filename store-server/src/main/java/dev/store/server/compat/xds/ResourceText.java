@@ -27,7 +27,7 @@ import dev.store.server.compat.xds.v3.UpstreamTlsContext;
 import dev.store.server.compat.xds.v3.WrrLocality;
 import java.util.List;
 
-/** Resources as JSON, in the names of Envoy's API. Nobody but people who look for something needs it. */
+/** Prints resources as JSON with the field names of Envoy's API, for {@code store xds dump}. */
 final class ResourceText {
     private static final JsonFormat.Printer PRINTER = JsonFormat.printer()
             .preservingProtoFieldNames()
@@ -57,12 +57,12 @@ final class ResourceText {
 
     private ResourceText() {}
 
-    /** A resource as people may see it: without keys. */
+    /** Prints a resource, without private keys. */
     static String of(Any resource) {
         try {
             return resource.is(Secret.class) ? print(withoutKey(resource.unpack(Secret.class))) : print(resource);
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("a resource that was made here", e);
+            throw new IllegalStateException("cannot parse a resource that this member built", e);
         }
     }
 
@@ -79,7 +79,7 @@ final class ResourceText {
         try {
             return PRINTER.print(resource);
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("a resource that was made here", e);
+            throw new IllegalStateException("cannot print a resource that this member built", e);
         }
     }
 }

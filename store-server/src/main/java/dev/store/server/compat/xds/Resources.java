@@ -23,19 +23,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All resources as they are now. Each is made when somebody asks for it, and kept as long as a client has it: so a thousand proxies
- * that see a service alike share its bytes, and what nobody uses takes no memory.
+ * Builds and caches the current xDS resources. A resource is built on demand, and is weakly referenced, so it stays
+ * cached as long as a client has it. Proxies with the same view of a service share its bytes, and unused resources take
+ * no memory.
  */
 final class Resources {
     /**
-     * What those have in common who share a resource.
+     * The cache key: clients with equal keys share a resource.
      *
-     * @param by who sees it so
-     * @param policies revisions of the policies that it shows, as far as gray releases can make them differ
+     * @param by the properties of the client that affect the resource
+     * @param policies the revisions of its policies, which can differ between clients during a canary release
      */
     private record Key(ResourceKind kind, String name, Object by, boolean known, List<Long> policies) {}
 
-    /** Lets go of a shape that nobody uses any more, and says which it was. */
+    /** A weak reference to a resource, with the key to remove once the resource is collected. */
     private static final class Held extends WeakReference<Shape> {
         private final Key key;
 
@@ -60,23 +61,23 @@ final class Resources {
         this.addresses = addresses;
     }
 
-    /** What a client means by a name; null if nothing can be called like this. */
+    /** Parses a resource name; null if it is invalid. */
     @Nullable
     ResourceName name(String written, String ownNamespace) {
         return names.parse(written, ownNamespace);
     }
 
     /**
-     * A resource as a client sees it. There is one for each name: a service that is not known looks like one without instances, since
-     * clients wait long for what they are not answered.
+     * A resource as a client sees it. Every name has one: an unknown service looks like a service without instances,
+     * because clients wait a long time for a missing resource.
      *
-     * @param client for gray releases
-     * @param known whether the client may know of the service
-     * @return null if it is not ready yet: those who follow it are told when it is
+     * @param client the client's identity for canary releases
+     * @param known whether the client may read the service
+     * @return null if the resource is not ready yet; its subscribers are notified when it is
      */
     @Nullable
     Shape get(ResourceKind kind, ResourceName name, Viewer viewer, Instance client, boolean known) {
-        // Places decide about endpoints only.
+        // The client's locality affects only endpoints.
         Viewer by = kind == ResourceKind.ENDPOINTS ? viewer : viewer.anywhere();
         if (known && kind == ResourceKind.ENDPOINTS && !addressed(name)) {
             return null;
@@ -97,7 +98,7 @@ final class Resources {
                 () -> make(kind, name, by, known, new Subject(service, own.getPolicy()), definer.getPolicy()));
     }
 
-    /** Whether a name is that of a subset which the policy for a client does not have. */
+    /** Whether a name refers to a subset that the client's version of the policy does not have. */
     boolean lacksSubset(ResourceName name, Instance client) {
         return !name.subset().isEmpty()
                 && TrafficShares.subset(definer(name, client).getPolicy(), name.subset())
@@ -159,7 +160,7 @@ final class Resources {
         }
         Shape made = Shape.of(key.name, resource.get(), origin);
         if (shape != null && shape.version().equals(made.version())) {
-            // The same bytes need not be there twice.
+            // Share the bytes of the previous version, which are the same.
             made = new Shape(shape.name(), shape.resource(), origin, shape.version());
         }
         held.put(key, new Held(key, made, gone));
@@ -194,7 +195,7 @@ final class Resources {
         };
     }
 
-    /** What a client has may be held here for it alone; the test of it counts them. */
+    /** The number of cached resources, for tests. */
     int size() {
         forgetGone();
         return held.size();

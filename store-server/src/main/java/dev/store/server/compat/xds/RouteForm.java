@@ -39,7 +39,11 @@ final class RouteForm {
         this(name, resolve(name, subject.policy(), other -> null), viewer, service -> false);
     }
 
-    /** @param hasGrpcPort whether a proxy sends the gRPC calls of a service to a separate port */
+    /**
+     * The routes of a resolved policy.
+     *
+     * @param hasGrpcPort whether a proxy sends the gRPC calls of a service to a separate port
+     */
     RouteForm(ResourceName name, ResolvedPolicy policy, Viewer viewer, Predicate<String> hasGrpcPort) {
         this.name = name;
         this.routes = policy.routes();
@@ -47,7 +51,11 @@ final class RouteForm {
         this.hasGrpcPort = hasGrpcPort;
     }
 
-    /** @param policy the default instance if the service has none */
+    /**
+     * Resolves a service's policy.
+     *
+     * @param policy the default instance if the service has none
+     */
     static ResolvedPolicy resolve(
             ResourceName name, TrafficPolicy policy, Function<String, @Nullable TrafficPolicy> others) {
         return new ResolvedPolicy(policy.toBuilder().setService(name.service()).build(), others);
@@ -77,7 +85,7 @@ final class RouteForm {
     List<Route> routes(String domain, PathCondition path) {
         List<Route> made = new ArrayList<>();
         for (FlatRoute route : HostTable.routes(routes, domain, path)) {
-            // gRPC rejects the whole table for one route that it cannot follow.
+            // gRPC rejects the whole table for one route that it does not support.
             if (MatchForm.isUsable(route.match(), viewer)
                     && (viewer.isProxy() || !route.action().hasRedirect())) {
                 add(route, made);
@@ -176,7 +184,7 @@ final class RouteForm {
                     .setWeight(UInt32Value.of(target.getWeight())));
         }
         com.google.protobuf.Duration timeout = Durations.fromMillis(rules.getTimeoutMs());
-        // A proxy would answer 408 when this one expires, as if its caller had been slow.
+        // A proxy would respond with 408 when this limit expires, as if its caller had been slow.
         if (rules.getTimeoutMs() > 0 && !viewer.isProxy()) {
             action.getMaxStreamDurationBuilder().setMaxStreamDuration(timeout);
         }
@@ -189,7 +197,7 @@ final class RouteForm {
                     .setHeaderName(route.hashHeader().toLowerCase(Locale.ROOT));
         }
         if (viewer.isProxy()) {
-            // Zero turns off Envoy's default of 15 seconds, which would also end streams.
+            // Zero turns off Envoy's default of 15 seconds, which would also cut off streams.
             action.setTimeout(timeout);
             ProxyRoute.complete(action, route, route.action().hasMirror() ? cluster(mirror(route), grpc) : "");
         }

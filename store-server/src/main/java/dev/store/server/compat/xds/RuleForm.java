@@ -20,15 +20,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Retries, faults and rate limits of a route. */
+/** Builds the retry policy, fault injection and rate limit of a route. */
 final class RuleForm {
     private static final List<String> ALWAYS = List.of("unavailable", "503", "connect-failure", "reset");
 
-    /** What the clients of gRPC can try again; proxies know these statuses of gRPC too, and no others. */
+    /** The gRPC statuses that gRPC clients can retry. Proxies support the same ones. */
     private static final Set<String> GRPC =
             Set.of("cancelled", "deadline-exceeded", "internal", "resource-exhausted", "unavailable");
 
-    /** What gRPC sees as unavailable. */
+    /** The HTTP conditions that a gRPC client sees as {@code UNAVAILABLE}. */
     private static final Set<String> GONE =
             Set.of("502", "503", "504", "5xx", "gateway-error", "connect-failure", "reset");
 
@@ -36,10 +36,10 @@ final class RuleForm {
     private static final int LONGEST_BACKOFF = 10;
     private static final long SECOND_MS = 1_000;
 
-    /** So often a proxy chooses anew, to find an instance that has not failed the call yet. */
+    /** How often a proxy picks again to find an instance that has not failed the call yet. */
     private static final int CHOICES = 20;
 
-    /** Envoy refuses all routes for one whose bucket is filled more often. */
+    /** Envoy rejects all routes if one token bucket has a shorter fill interval. */
     private static final long SHORTEST_FILL_MS = 50;
 
     private RuleForm() {}
@@ -48,7 +48,7 @@ final class RuleForm {
         Set<String> on = new LinkedHashSet<>();
         RetryPolicy.Builder made = RetryPolicy.newBuilder();
         for (String written : retry.getOnCount() == 0 ? ALWAYS : retry.getOnList()) {
-            // Policies spell statuses as gRPC does, xDS with hyphens.
+            // Policies spell statuses with underscores, as gRPC does. xDS uses hyphens.
             String reason = written.replace('_', '-');
             if (GRPC.contains(reason)) {
                 on.add(reason);
@@ -57,7 +57,7 @@ final class RuleForm {
                     on.add("unavailable");
                 }
             } else if (reason.equals("4xx")) {
-                // Envoy has a word for 5xx only.
+                // Envoy has a retry condition for 5xx, but not for 4xx.
                 on.add("retriable-status-codes");
                 IntStream.range(400, 500).forEach(made::addRetriableStatusCodes);
             } else if (reason.chars().allMatch(Character::isDigit)) {

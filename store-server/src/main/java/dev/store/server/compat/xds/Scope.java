@@ -13,15 +13,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * What a proxy is for that listens for applications, and leads their calls to services by the host that they name.
+ * The scope of a sidecar proxy, which accepts calls from applications and routes them to services by host name.
  *
- * @param principal who it is, as that decides what it may see
+ * @param principal the proxy's user, which decides what it may see
  * @param roles the roles from its identity provider, which can differ between two tokens of one principal
- * @param listen where it listens
- * @param services it leads to; none means all of its namespace
+ * @param listen its listen address
+ * @param services the services that it routes to; empty means all services of its namespace
  */
 record Scope(Viewer viewer, String principal, List<String> roles, String listen, List<String> services) {
-    /** What its listener and its routes are called. */
+    /** The name of the proxy's listener and route table. */
     static final String OUTBOUND = "outbound";
 
     static Scope of(Node node, Viewer viewer, Caller caller) {
@@ -41,7 +41,7 @@ record Scope(Viewer viewer, String principal, List<String> roles, String listen,
                         .toList());
     }
 
-    /** Whether a resource is about all of these services together. */
+    /** Whether a resource covers all services of a proxy, and not a single one. */
     static boolean isOutbound(ResourceKind kind, String name, Viewer viewer) {
         if (kind == ResourceKind.FILTER) {
             return viewer.isProxy() && RateLimitFilters.NAMES.contains(name);
@@ -50,7 +50,7 @@ record Scope(Viewer viewer, String principal, List<String> roles, String listen,
         return mayBe && viewer.isProxy() && name.equals(OUTBOUND);
     }
 
-    /** The namespaces in which the services lie, and the proxy's own. */
+    /** The namespaces of the services, and the proxy's own. */
     Set<String> namespaces() {
         Set<String> namespaces = new TreeSet<>(Set.of(viewer.namespace()));
         parse(services.stream()).forEach(name -> namespaces.add(name.namespace()));

@@ -7,24 +7,24 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * A resource as clients are sent it, shared by all that see it alike.
+ * An encoded xDS resource with its version, shared by all clients that see it the same way.
  *
- * @param origin by which it is known to be up to date
- * @param version stands for the bytes, the same at all members
+ * @param origin the inputs that it was built from, which show whether it is up to date
+ * @param version a hash of the bytes, which is the same on all members
  */
 record Shape(String name, Any resource, Origin origin, String version) {
     private static final int VERSION_BYTES = 8;
 
     /**
-     * Revisions of what a resource shows; 0 for what there is none of.
+     * The revisions of a resource's inputs; 0 for an input that does not exist.
      *
-     * @param definer of the policy that names its subset
-     * @param changes rises with what has no revision, such as the addresses of hosts
+     * @param definer the revision of the policy that defines its subset
+     * @param changes a counter for inputs without a revision, such as the addresses of hosts
      */
     record Origin(long service, long policy, long definer, long changes) {
         static final Origin NONE = new Origin(0, 0, 0, 0);
 
-        /** The newest revision that is shown. */
+        /** The newest of these revisions. */
         long revision() {
             return Math.max(service, Math.max(policy, definer));
         }

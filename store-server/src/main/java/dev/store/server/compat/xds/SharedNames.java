@@ -4,16 +4,16 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Names as clients write them, each read and kept once: a thousand clients name the same services. */
+/** Interns parsed resource names, because many clients subscribe to the same services. */
 final class SharedNames {
-    /** Past it they are forgotten, and known again as they come: most of them were then not shared. */
+    /** At this size the cache is cleared and refilled on demand, because most names are then not shared. */
     private static final int MOST = 10_000;
 
     private record Written(String text, String namespace) {}
 
     private final Map<Written, ResourceName> known = new ConcurrentHashMap<>();
 
-    /** Null if nothing can be called like this. */
+    /** Parses a name; null if it is invalid. */
     @Nullable
     ResourceName parse(String written, String ownNamespace) {
         Written key = new Written(written, ownNamespace);

@@ -5,7 +5,7 @@ import dev.store.api.v1.ReadOptions;
 import dev.store.server.core.records.Records;
 import java.util.concurrent.CompletableFuture;
 
-/** What clients of xDS see comes from the views of records. */
+/** Reports the freshness of the in-memory views from which xDS resources are built. */
 record ShownRecords(Records records) implements XdsParts.Shown {
     @Override
     public long reached() {

@@ -6,13 +6,13 @@ import dev.store.server.core.records.KnownService;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of the service that a resource is about.
+ * The state of the service that a resource describes.
  *
- * @param service null if it has no instances and no policy, or if the client may not know of it
- * @param policy where its calls go; the default one if it has none
+ * @param service null if it has no instances and no policy, or if the client may not read it
+ * @param policy its traffic policy; the default instance if it has none
  */
 record Subject(@Nullable KnownService service, TrafficPolicy policy) {
-    /** How its instances are chosen. */
+    /** The load balancing algorithm: that of the traffic policy, or else that of the service. */
     Balancing balancing() {
         return policy.getBalancing() != Balancing.BALANCING_UNSPECIFIED || service == null
                 ? policy.getBalancing()

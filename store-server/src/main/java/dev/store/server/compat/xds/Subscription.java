@@ -17,13 +17,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one client follows of one kind of resources, and what it has of them. Only touched by the pump of its stream.
+ * One client's subscriptions to one resource type, and the versions that the client has. Only touched by the pump of
+ * its stream.
  *
- * <p>Nothing queues up for a client that reads slowly or acknowledges nothing: what has changed is noted by name, and looked up when
- * there is room to send it.
+ * <p>Nothing queues up for a client that reads slowly or acknowledges nothing: a change is noted by name, and the
+ * resource is looked up when there is room to send it.
  */
 final class Subscription {
-    /** So much is sent at a time of what may come in parts. */
+    /** The approximate size limit of a response that may be split. */
     private static final int PART_BYTES = 1 << 20;
 
     private final Map<String, Followed> items = new LinkedHashMap<>();
@@ -36,15 +37,18 @@ final class Subscription {
     private boolean owed;
 
     /**
-     * What is to be sent.
+     * The content of one response.
      *
-     * @param shapes new or changed ones; all there are if the client is to be told of all
-     * @param changed those of them that are new or changed
-     * @param removed names of those that are gone
+     * @param shapes the new or changed resources, or all resources if the response must be complete
+     * @param changed those that are new or changed
+     * @param removed the names of the removed resources
      * @param items the subscriptions of the new or changed resources
      */
     record Update(List<Shape> shapes, List<Shape> changed, List<String> removed, List<Followed> items) {
-        /** The revision that is shown, where the views had reached one before: they say so a moment after they show it. */
+        /**
+         * The revision of the update. It can be above {@code reached}, because the views report a revision shortly
+         * after they apply it.
+         */
         long revision(long reached) {
             return shapes.stream().mapToLong(shape -> shape.origin().revision()).reduce(reached, Math::max);
         }
@@ -62,7 +66,7 @@ final class Subscription {
         return items.values();
     }
 
-    /** Whether the client follows just these, in the order in which it named them: so it is with nearly each request. */
+    /** Whether the client is subscribed to exactly these names in this order, as it is for nearly every request. */
     boolean isListed(List<String> names) {
         if (names.size() != items.size()) {
             return false;
@@ -76,7 +80,7 @@ final class Subscription {
         return true;
     }
 
-    /** What the client has. */
+    /** The resources that the client has. */
     List<Shape> sent() {
         List<Shape> shapes = new ArrayList<>();
         for (Followed item : items.values()) {
@@ -88,7 +92,7 @@ final class Subscription {
         return shapes;
     }
 
-    /** Tells of what the client has, in the order of names. */
+    /** Visits the resources that the client has, in name order. */
     void forEachSent(BiConsumer<ResourceName, Shape> to) {
         items.values().stream()
                 .sorted(Comparator.comparing(item -> item.name().written()))
@@ -100,18 +104,18 @@ final class Subscription {
                 });
     }
 
-    /** The client wants to hear of this kind, even if there is nothing. */
+    /** Forces a response, even if it is empty. */
     void owe() {
         owed = true;
     }
 
-    /** Follows one more. */
+    /** Adds a subscription. */
     void add(Followed item) {
         items.put(item.name().written(), item);
         due.add(item);
     }
 
-    /** Follows one no more; it is gone for the client, too. Null if it did not follow it. */
+    /** Removes a subscription; null if there was none. */
     @Nullable
     Followed drop(String name) {
         Followed item = items.remove(name);
@@ -121,14 +125,14 @@ final class Subscription {
         return item;
     }
 
-    /** The client does not know that one is gone. */
+    /** Reports the removal of a resource in the next response, if the client has it. */
     void tellGone(Followed item) {
         if (item.sent() != null) {
             removed.add(item.name().written());
         }
     }
 
-    /** The client says that it has a resource in this version, from another stream. */
+    /** Records that the client has a version of a resource from an earlier stream. */
     void has(String name, String version) {
         Followed item = items.get(name);
         if (item != null && item.sent() == null) {
@@ -136,7 +140,7 @@ final class Subscription {
         }
     }
 
-    /** Has one sent again if it is followed, changed or not. */
+    /** Sends a subscribed resource again, even if it is unchanged. */
     void repeat(String name) {
         Followed item = items.get(name);
         if (item != null) {
@@ -145,17 +149,17 @@ final class Subscription {
         }
     }
 
-    /** Whether the client still follows a resource. */
+    /** Whether the client is still subscribed to a resource. */
     boolean contains(Followed item) {
         return items.get(item.name().written()) == item;
     }
 
-    /** Sends resources again, apart from all others. */
+    /** Sends resources again, in a separate response. */
     void retry(List<Followed> lost) {
         retries.add(List.copyOf(lost));
     }
 
-    /** Reports again that resources are gone. */
+    /** Reports the removal of resources again. */
     void retryRemoval(List<String> names) {
         names.stream().filter(name -> !items.containsKey(name)).forEach(removed::add);
     }
@@ -181,28 +185,28 @@ final class Subscription {
         return null;
     }
 
-    /** Whether something may have changed that the client was not told yet. */
+    /** Whether there may be changes that the client has not been sent yet. */
     boolean isDue() {
         return !due.isEmpty();
     }
 
-    /** One may have changed. */
+    /** Marks a resource as possibly changed. */
     void changed(Followed item) {
         if (contains(item)) {
             due.add(item);
         }
     }
 
-    /** Anything may have changed. */
+    /** Marks all resources as possibly changed. */
     void allChanged() {
         due.addAll(items.values());
     }
 
     /**
-     * The next thing to send; null if there is none.
+     * The next update; null if there is none.
      *
-     * @param whole whether the client takes what is missing for deleted
-     * @param resources finds a resource as it is now
+     * @param whole whether the client treats resources that are missing from a response as deleted
+     * @param resources finds the current version of a resource
      */
     @Nullable
     Update next(boolean whole, Function<Followed, @Nullable Shape> resources) {
@@ -214,7 +218,7 @@ final class Subscription {
             items.remove();
             Shape now = resources.apply(item);
             if (now == null) {
-                // Noted again when it is ready.
+                // It is marked as changed again when it is ready.
                 continue;
             }
             Shape sent = item.sent();
@@ -223,7 +227,7 @@ final class Subscription {
                 changedItems.add(item);
                 bytes += now.sizeBytes();
             }
-            // Also where it looks the same: so the newest one is kept, which others are given too.
+            // Even if the bytes are unchanged, keep the newest object, which other clients share.
             item.sent(now);
         }
         if (changed.isEmpty() && removed.isEmpty() && !owed) {

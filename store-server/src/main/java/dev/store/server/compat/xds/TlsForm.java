@@ -25,11 +25,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encryption between applications. Those with gRPC have their certificates in files that their bootstrap file names; proxies ask for
- * theirs.
+ * Builds the transport sockets for TLS between applications. gRPC applications read their certificates from the files
+ * that their bootstrap file names; proxies request theirs through SDS.
  */
 final class TlsForm {
-    /** What the files of an application are called in its bootstrap file. */
+    /** The name of the certificate provider in a gRPC bootstrap file. */
     static final String FILES = "default";
 
     private static final String SOCKET = "envoy.transport_sockets.tls";
@@ -71,7 +71,7 @@ final class TlsForm {
         };
     }
 
-    /** All instances must: a client can call those of a cluster only in one way. */
+    /** Whether all instances have a TLS port. A client cannot mix TLS and plaintext within a cluster. */
     private static boolean isOffered(ResourceName name, @Nullable KnownService service, Viewer viewer) {
         return service != null
                 && !service.instances().isEmpty()
@@ -82,10 +82,10 @@ final class TlsForm {
     }
 
     /**
-     * Whether a server demands certificates where it listens: by the policy, or because others are told that this port is encrypted.
-     * So it is before the first of them calls it with TLS.
+     * Whether a server requires client certificates: either its policy says so, or this port is registered as a TLS
+     * port. In the second case, the server is ready before the first client calls it with TLS.
      *
-     * @param port where it listens
+     * @param port the port on which it listens
      */
     static boolean isServed(int port, Subject subject, Viewer viewer) {
         if (subject.policy().getTls().getMode() == Encryption.ENCRYPTION_MUTUAL) {
@@ -103,7 +103,7 @@ final class TlsForm {
                 && registered.stream().allMatch(CalledPort::isEncrypted);
     }
 
-    /** Names of which an instance's certificate must have one. */
+    /** The names of which an instance's certificate must have at least one. */
     static List<String> names(ResourceName name, TrafficPolicy policy) {
         return policy.getTls().getNamesCount() == 0
                 ? List.of(name.service())
@@ -114,7 +114,7 @@ final class TlsForm {
         CertificateValidationContext.Builder valid = CertificateValidationContext.newBuilder();
         CommonTlsContext.Builder common = CommonTlsContext.newBuilder();
         if (!viewer.isProxy()) {
-            // Clients of gRPC read this field, which Envoy has given up, and not the one that took its place.
+            // gRPC clients read only this field, which Envoy has deprecated, and not its replacement.
             names(name, policy).forEach(each -> valid.addMatchSubjectAltNames(exactly(each)));
             return socket(UpstreamTlsContext.newBuilder()
                     .setCommonTlsContext(files(valid))
@@ -139,7 +139,7 @@ final class TlsForm {
                 UpstreamTlsContext.newBuilder().setCommonTlsContext(common).build());
     }
 
-    /** For a server with gRPC: whoever calls it must show a certificate. */
+    /** The transport socket of a gRPC server that requires client certificates. */
     static TransportSocket serving() {
         return socket(DownstreamTlsContext.newBuilder()
                 .setCommonTlsContext(files(CertificateValidationContext.newBuilder()))
@@ -159,7 +159,8 @@ final class TlsForm {
     private static SdsSecretConfig secret(String name, Viewer viewer) {
         ConfigSource.Builder source = ListenerForm.SAME_STREAM.toBuilder();
         if (!viewer.certified()) {
-            // Else it waits for 15 s, and with it all other services. It still takes a secret that comes later.
+            // By default the proxy would wait 15 s for the secret, and delay all other services. It still accepts a
+            // secret that comes later.
             source.setInitialFetchTimeout(Durations.fromMillis(1));
         }
         return SdsSecretConfig.newBuilder().setName(name).setSdsConfig(source).build();

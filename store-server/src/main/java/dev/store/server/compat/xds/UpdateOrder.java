@@ -7,24 +7,32 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a proxy must have before it is told more, so that no call finds a hole: new clusters, their endpoints, the routes to them, and
- * only then the end of the old clusters ("make before break").
+ * Orders the updates for a proxy so that no request fails in between ("make before break"): first new clusters, then
+ * their endpoints, then the routes to them, and last the removal of old clusters.
  */
 final class UpdateOrder {
     private final Map<ResourceKind, Exchange> exchanges;
 
-    /** @param exchanges those of one stream */
+    /**
+     * Creates the ordering.
+     *
+     * @param exchanges the ACK states of one stream
+     */
     UpdateOrder(Map<ResourceKind, Exchange> exchanges) {
         this.exchanges = exchanges;
     }
 
-    /** Whether the client is sent all clusters that there are for it, rather than asking for those that its routes name. */
+    /**
+     * Whether the client has a wildcard subscription to clusters, as opposed to requesting those that its routes name.
+     */
     boolean followsAllClusters() {
         Exchange clusters = exchanges.get(ResourceKind.CLUSTER);
         return clusters != null && clusters.isAll();
     }
 
-    /** A proxy has no use for routes to clusters whose endpoints it does not know yet: it would refuse the calls. */
+    /**
+     * Whether routes must wait. A proxy fails calls that are routed to a cluster whose endpoints it does not know yet.
+     */
     boolean waitsForClusters(Exchange exchange) {
         Exchange clusters = exchanges.get(ResourceKind.CLUSTER);
         if (exchange.kind() != ResourceKind.ROUTES || clusters == null || !clusters.isAll()) {
@@ -48,11 +56,11 @@ final class UpdateOrder {
         return names.contains(cluster) || names.contains(ResourceName.encrypted(cluster));
     }
 
-    /** Whether the proxy goes by the newest routes, and so needs no cluster that only older ones led to. */
+    /** Whether the proxy has accepted the newest routes, and so no longer needs the clusters of older ones. */
     boolean hasNewestRoutes() {
         Exchange routes = exchanges.get(ResourceKind.ROUTES);
         if (routes == null) {
-            // One that comes back names all kinds that it follows before it acknowledges any.
+            // A client that reconnects requests all its resource types before it acknowledges any.
             return exchanges.values().stream().allMatch(Exchange::isSettled);
         }
         return routes.isSettled()
@@ -60,7 +68,10 @@ final class UpdateOrder {
                 && !routes.subscription().isDue();
     }
 
-    /** Envoy puts a changed cluster in use when it is sent its endpoints, even the same ones; else only after 15 s. */
+    /**
+     * Sends the endpoints of changed clusters again. Envoy warms a changed cluster until it gets them, even if
+     * unchanged, or for 15 s.
+     */
     void repeatEndpoints(List<Shape> clusters) {
         Exchange endpoints = exchanges.get(ResourceKind.ENDPOINTS);
         if (endpoints != null) {
@@ -75,7 +86,7 @@ final class UpdateOrder {
                     .getServiceName();
             return named.isEmpty() ? cluster.name() : named;
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("a cluster that was made here", e);
+            throw new IllegalStateException("cannot parse a cluster that this member built", e);
         }
     }
 }

@@ -9,31 +9,31 @@ import dev.store.server.compat.xds.v3.SemanticVersion;
 import dev.store.server.core.canary.Instance;
 
 /**
- * What of a client decides how resources look to it. Equal ones are sent the same bytes.
+ * The properties of an xDS client that determine its resources. Clients with equal properties get the same bytes.
  *
- * @param namespace where names lie that say no other
- * @param isProxy whether it is a proxy such as Envoy, rather than an application with gRPC
- * @param isJava whether it is grpc-java, which is told not to leave out instances that fail, and counts calls only where it could
- *     be asked for reports
- * @param certified whether it has a certificate to show to applications
+ * @param namespace the namespace of names that do not specify one
+ * @param isProxy whether it is a proxy such as Envoy, and not a gRPC application
+ * @param isJava whether it is grpc-java, which gets no outlier detection, and counts calls only if the cluster has an
+ *     LRS server
+ * @param certified whether it has a certificate for calls between applications
  */
 record Viewer(String namespace, String region, String zone, boolean isProxy, boolean isJava, boolean certified) {
-    /** In the metadata of a node: it has a certificate. */
+    /** The node metadata field that says that the client has a certificate. */
     static final String CERTIFIED = "certified";
 
-    /** In the metadata of a node: what gray releases may choose it by. */
+    /** The node metadata field with the labels by which canary releases select clients. */
     static final String LABELS = "labels";
 
     private static final String GRPC = "gRPC";
 
-    /** A call of grpc-java 1.85.1 that ends after its instance has gone never returns where it counts failures. */
+    /** With outlier detection, grpc-java 1.85.1 never completes a call that finishes after its instance was removed. */
     private static final String GRPC_JAVA = "gRPC Java";
 
     /**
-     * A client as it says itself what it is.
+     * Reads the properties from the node that the client sent.
      *
      * @param namespace a valid name
-     * @param handed whether this member has a certificate for it
+     * @param handed whether this member has a certificate for the client
      */
     static Viewer of(Node node, String namespace, boolean handed) {
         boolean isProxy = !node.getUserAgentName().startsWith(GRPC);
@@ -50,12 +50,12 @@ record Viewer(String namespace, String region, String zone, boolean isProxy, boo
                                 .getBoolValue());
     }
 
-    /** The same for what looks alike from everywhere. */
+    /** The same properties without the locality, for resources that do not depend on it. */
     Viewer anywhere() {
         return new Viewer(namespace, "", "", isProxy, isJava, certified);
     }
 
-    /** A client for people, as far as it says itself what it is. */
+    /** Describes a client for listings, from the node that it sent. */
     static XdsClient describe(Node node, String namespace) {
         String version = node.getUserAgentVersion();
         if (node.hasUserAgentBuildVersion()) {
@@ -71,7 +71,7 @@ record Viewer(String namespace, String region, String zone, boolean isProxy, boo
                 .build();
     }
 
-    /** A client as gray releases see it. */
+    /** The client's identity for canary releases. */
     static Instance instance(Node node, String address) {
         ConfigInstance.Builder said = ConfigInstance.newBuilder().setId(shortened(node.getId()));
         node.getMetadata()
@@ -88,7 +88,7 @@ record Viewer(String namespace, String region, String zone, boolean isProxy, boo
                 : text;
     }
 
-    /** What a node says of itself beside what all do. */
+    /** A string field of the node's metadata; empty if it is missing. */
     static String said(Node node, String field) {
         return node.getMetadata()
                 .getFieldsOrDefault(field, Value.getDefaultInstance())

@@ -12,11 +12,11 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that names with each request all that it follows ("state of the world"), as those of gRPC do. A request also says what
- * became of an answer: it was taken over, or refused for a reason.
+ * A state-of-the-world (SotW) xDS stream, as gRPC clients use it. Each request lists all the client's subscriptions,
+ * and is also the ACK or NACK of a response.
  */
 final class WholeStream extends ProxyStream<DiscoveryRequest, DiscoveryResponse> {
-    /** Stands for whatever there is of a kind. */
+    /** The wildcard name, which subscribes to all resources of a type. */
     static final String ALL = "*";
 
     WholeStream(Caller caller, ServerCallStreamObserver<DiscoveryResponse> call, XdsParts parts, Executor executor) {
@@ -29,7 +29,7 @@ final class WholeStream extends ProxyStream<DiscoveryRequest, DiscoveryResponse>
         ResourceKind kind = ResourceKind.of(request.getTypeUrl());
         if (kind == null) {
             if (request.getResponseNonce().isEmpty()) {
-                // There is nothing of it here, and clients wait to be told so.
+                // Store has no resources of this type, and clients wait until they get an empty response.
                 call().onNext(answer(request.getTypeUrl(), nextNonce(), 0).build());
             }
             return;
@@ -41,7 +41,7 @@ final class WholeStream extends ProxyStream<DiscoveryRequest, DiscoveryResponse>
                     request.getResponseNonce(),
                     request.hasErrorDetail() ? request.getErrorDetail().getMessage() : null);
             if (!exchange.isLast(request.getResponseNonce())) {
-                // The client has not seen the last answer yet, and will say once more what it follows.
+                // The nonce is stale. The client will send its subscriptions again when it gets the last response.
                 return;
             }
         }
@@ -76,7 +76,7 @@ final class WholeStream extends ProxyStream<DiscoveryRequest, DiscoveryResponse>
         }
     }
 
-    /** A version that this or another member has given; 0 for anything else. */
+    /** Parses a version that this or another member has sent; 0 for anything else. */
     private static long revision(String version) {
         try {
             return Math.max(0, Long.parseLong(version));

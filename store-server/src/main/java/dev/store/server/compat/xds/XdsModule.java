@@ -18,7 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** The control plane of proxies and gRPC applications. */
+/** The server module that is the xDS control plane for proxies and gRPC applications. */
 public final class XdsModule implements ServerModule {
     private static final Duration LOOK_UP_AGAIN = Duration.ofSeconds(30);
     private static final Duration LOOK_AT_RIGHTS = Duration.ofMillis(500);
@@ -32,7 +32,11 @@ public final class XdsModule implements ServerModule {
     private final LoadReports reports;
     private volatile @Nullable HandedCertificates certificates;
 
-    /** @param executor runs the turns of clients' streams */
+    /**
+     * Creates the module.
+     *
+     * @param executor runs the pumps of the clients' streams
+     */
     public XdsModule(KnownServices services, TrafficPolicies policies, Executor executor) {
         this.services = services;
         this.policies = policies;
@@ -72,10 +76,13 @@ public final class XdsModule implements ServerModule {
                 .addInternal(clients);
     }
 
-    /** What a client is shown depends on its rights, and those change without a word from the services. */
+    /**
+     * Polls the access table. A client's resources depend on its permissions, which change without any change to
+     * services.
+     */
     private void followRights(Core core) {
         AtomicReference<AccessTable> seen = new AtomicReference<>(core.gate().table());
-        core.threads().every(LOOK_AT_RIGHTS, "rights of proxies", () -> {
+        core.threads().every(LOOK_AT_RIGHTS, "xDS client permissions", () -> {
             AccessTable now = core.gate().table();
             if (seen.getAndSet(now) != now) {
                 proxies.replaced();
@@ -95,9 +102,9 @@ public final class XdsModule implements ServerModule {
     public void measure(Figures figures) {
         figures.gauge(
                 "store_xds_clients",
-                "Clients of xDS at this member.",
+                "xDS clients connected to this member.",
                 proxies.all().size());
-        figures.gauge("store_xds_resources", "Resources that clients of xDS follow, together.", proxies.resources());
+        figures.gauge("store_xds_resources", "Resource subscriptions of all xDS clients.", proxies.resources());
         refusals.measure(figures);
     }
 

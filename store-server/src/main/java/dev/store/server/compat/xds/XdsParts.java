@@ -5,10 +5,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * What all streams of clients share.
+ * The collaborators that all xDS streams share.
  *
- * @param member name of this member
- * @param clockMs tells people since when something holds
+ * @param member the name of this member
+ * @param clockMs the wall clock, for the timestamps in listings
  */
 record XdsParts(
         String member,
@@ -20,12 +20,14 @@ record XdsParts(
         Gate gate,
         LongSupplier clockMs,
         LongSupplier nanoClock) {
-    /** How new what this member shows is. */
+    /** The freshness of this member's views. */
     interface Shown {
-        /** The revision that all views show. */
+        /** The revision that all views have reached. */
         long reached();
 
-        /** Completes once they show everything that a client with this revision can have seen in this cluster. */
+        /**
+         * Completes once the views include everything that a client with this revision can have seen in this cluster.
+         */
         CompletableFuture<Long> atLeast(long revision);
     }
 }

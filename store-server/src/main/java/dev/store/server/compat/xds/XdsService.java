@@ -33,7 +33,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Shows people who is steered by this cluster, and with what. */
+/**
+ * The gRPC service behind {@code store xds}: lists the xDS clients of all members, dumps their resources, and generates
+ * bootstrap files.
+ */
 final class XdsService implements BindableService {
     private final ClientList own;
     private final ClientSurvey survey;
@@ -105,7 +108,7 @@ final class XdsService implements BindableService {
                 .thenCompose(answers -> page(filter, request, firstWithResources(answers)));
     }
 
-    /** A client may be connected to several members, which all send it the same. */
+    /** A client may be connected to several members, which all send it the same resources. */
     private static LocalDumpResponse firstWithResources(List<Answer<LocalDumpResponse>> answers) {
         for (Answer<LocalDumpResponse> answer : answers) {
             LocalDumpResponse said = answer.said();

@@ -8,11 +8,14 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Which instances are called first: those near the caller, and others only where those are too few. */
+/**
+ * Computes endpoint priorities for zone-aware routing. Instances near the caller come first, and more distant ones are
+ * used only if too few of those are healthy.
+ */
 final class Zones {
     private Zones() {}
 
-    /** Priorities of the instances, in their order; some numbers may be left out. */
+    /** The priority of each instance, in the order of the list. The numbers may have gaps. */
     static int[] priorities(List<InstanceState> instances, Viewer viewer, Subject subject) {
         KnownService service = subject.service();
         ServicePolicy policy = service == null ? ServicePolicy.getDefaultInstance() : service.policy();
@@ -33,7 +36,7 @@ final class Zones {
         return priorities;
     }
 
-    /** How far one must look to find enough instances that are well. */
+    /** The smallest distance within which there are enough healthy instances. */
     private static int nearest(NavigableMap<Integer, Long> healthy, int least) {
         long found = 0;
         for (Map.Entry<Integer, Long> at : healthy.entrySet()) {

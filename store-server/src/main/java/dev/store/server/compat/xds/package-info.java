@@ -1,6 +1,7 @@
 /**
- * The control plane of proxies and gRPC applications: xDS v3 over one stream (ADS). It owns nothing: what it sends is made from
- * services and traffic policies as this member knows them. See docs/guides/xds.md.
+ * The xDS v3 control plane for proxies and gRPC applications, over the Aggregated Discovery Service (ADS). It has no
+ * state of its own: resources are built from this member's view of services and traffic policies. See
+ * docs/guides/xds.md.
  */
 @NullMarked
 package dev.store.server.compat.xds;

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/** Reads JSON into the properties that Spring Boot's YAML parser makes of it. */
+/** Reads JSON into the same properties that Spring Boot's YAML parser would produce. */
 public final class SpringJson {
     private static final JsonFactory JSON = JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()

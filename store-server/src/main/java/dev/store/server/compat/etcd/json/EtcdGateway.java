@@ -38,11 +38,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * etcd's v3 protocol as JSON over HTTP. A path is a method, the body of the POST its request; a stream of answers is one
- * JSON object {@code {"result":…}} a line. Calls wait for as long as their caller does.
+ * etcd's JSON gateway: the v3 API as JSON over HTTP. The path selects the method, and the body of the POST is the
+ * request. A streaming response has one JSON object {@code {"result":…}} per line. Calls have no timeout, and last as
+ * long as the client waits.
  */
 final class EtcdGateway implements HttpService {
-    /** From here on an answer is written as JSON beside the event loops. */
+    /** A response of this size or larger is serialized off the event loops. */
     private static final int LARGE_BYTES = 256 << 10;
 
     /** A transaction that returns no more values than this has a response of a few MiB at most. */
@@ -66,7 +67,7 @@ final class EtcdGateway implements HttpService {
         MethodDescriptor<Message, Message> method = EtcdPaths.method(context.path());
         if (method == null) {
             return HttpErrors.answer(
-                    Status.Code.NOT_FOUND, "path: " + context.path() + " (expected: one of etcd's, /v3/…)");
+                    Status.Code.NOT_FOUND, "path: " + context.path() + " (expected: a path of etcd's JSON gateway, /v3/…)");
         }
         if (request.method() != HttpMethod.POST) {
             return HttpErrors.notAllowed(HttpMethod.POST);
@@ -98,16 +99,16 @@ final class EtcdGateway implements HttpService {
                         whole(Calls.call(call, requests.get(0)).thenCompose(answer -> written(context, answer)));
                     default -> stream(method, call, requests);
                 };
-        // Whoever goes away gives the call up: a lock that is waited for must not be taken for nobody.
+        // A client that disconnects cancels the call. Otherwise it could acquire a lock that it would never release.
         var unused = response.whenComplete().whenComplete((done, failure) -> {
             if (failure != null) {
-                call.cancel("the caller is gone", failure);
+                call.cancel("the client disconnected", failure);
             }
         });
         return response;
     }
 
-    /** Whether the answer may have up to {@link Limits#ETCD_RANGE_BYTES}. */
+    /** Whether the response can be as large as {@link Limits#ETCD_RANGE_BYTES}. */
     private static boolean mayBeHuge(Message request) {
         if (request instanceof TxnRequest txn) {
             return mayBeHuge(txn.getSuccessList()) || mayBeHuge(txn.getFailureList());
@@ -131,7 +132,7 @@ final class EtcdGateway implements HttpService {
                                 || mayBeHuge(op.getRequestDeleteRange()));
     }
 
-    /** Answers are written as JSON, which must not hold up the threads that they come from. */
+    /** Delivers responses on the event loop, so that serializing them does not block the threads that produce them. */
     private ClientCall<Message, Message> newCall(
             ServiceRequestContext context, MethodDescriptor<Message, Message> method) {
         return store.by(context).newCall(method, CallOptions.DEFAULT.withExecutor(context.eventLoop()));
@@ -145,7 +146,7 @@ final class EtcdGateway implements HttpService {
     }
 
     private static CompletableFuture<HttpResponse> written(ServiceRequestContext context, Message message) {
-        // A large one would hold up all connections of the node.
+        // Serializing a large response on the event loop would delay all its connections.
         return message.getSerializedSize() < LARGE_BYTES
                 ? CompletableFuture.completedFuture(write(context, message))
                 : CompletableFuture.supplyAsync(() -> write(context, message), context.blockingTaskExecutor());
@@ -156,7 +157,7 @@ final class EtcdGateway implements HttpService {
         int bytes = parts.stream().mapToInt(HttpData::length).sum();
         LargeBodies.hold(context, bytes);
         HttpResponseWriter out = HttpResponse.streaming();
-        // Fails if the caller has gone.
+        // Fails if the client has disconnected.
         boolean wanted = out.tryWrite(ResponseHeaders.builder(HttpStatus.OK)
                 .contentType(MediaType.JSON)
                 .contentLength(bytes)
@@ -179,7 +180,7 @@ final class EtcdGateway implements HttpService {
         StreamObserver<Message> sent = ClientCalls.asyncBidiStreamingCall(call, lines);
         requests.forEach(sent::onNext);
         if (!method.getFullMethodName().equals(WatchGrpc.getWatchMethod().getFullMethodName())) {
-            // A watch goes on after its last request; a keepalive has then been answered.
+            // A watch continues after its last request. Other streams, such as keepalives, complete.
             sent.onCompleted();
         }
         return out;

@@ -16,7 +16,11 @@ public final class EtcdJson implements Guest {
 
     private final String version;
 
-    /** @param version what {@code /version} answers */
+    /**
+     * Creates the routes.
+     *
+     * @param version the response body of {@code /version}
+     */
     public EtcdJson(String version) {
         this.version = version;
     }

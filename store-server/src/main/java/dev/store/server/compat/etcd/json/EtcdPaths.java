@@ -78,7 +78,7 @@ final class EtcdPaths {
 
     private EtcdPaths() {}
 
-    /** The method behind a path, or null. */
+    /** The gRPC method for a path; null if there is none. */
     static @Nullable MethodDescriptor<Message, Message> method(String path) {
         String below;
         if (path.startsWith(OLDER + "/")) {
@@ -91,7 +91,7 @@ final class EtcdPaths {
         return METHODS.get(below);
     }
 
-    /** Only the types of its messages are given away. */
+    /** The cast is safe, because the method's own marshallers create its messages. */
     @SuppressWarnings("unchecked")
     private static void add(String path, MethodDescriptor<? extends Message, ? extends Message> method) {
         METHODS.put(path, (MethodDescriptor<Message, Message>) method);

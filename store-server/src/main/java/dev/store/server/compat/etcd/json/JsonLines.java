@@ -13,7 +13,10 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import org.jspecify.annotations.Nullable;
 
-/** Answers of a stream as lines of JSON; the next one is asked for when the caller has taken the last. */
+/**
+ * Writes a streaming response as lines of JSON. For backpressure, it requests the next message only after the client
+ * has consumed the previous one.
+ */
 final class JsonLines implements ClientResponseObserver<Message, Message> {
     private final HttpResponseWriter out;
     private @Nullable ClientCallStreamObserver<Message> call;
@@ -62,7 +65,7 @@ final class JsonLines implements ClientResponseObserver<Message, Message> {
     private void begin(HttpStatus status) {
         if (!begun) {
             begun = true;
-            // A caller that is gone already: the call is given up by whoever waits for the response.
+            // If the client has already disconnected, the gateway cancels the call when the response fails.
             var unused = out.tryWrite(ResponseHeaders.of(status, HttpHeaderNames.CONTENT_TYPE, MediaType.JSON));
         }
     }

@@ -21,8 +21,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Messages as JSON, as etcd's gateway writes them: fields by the names of the proto, bytes in base64, 64-bit numbers as
- * strings, and nothing for what has its default.
+ * Converts messages to and from JSON as etcd's gateway does: proto field names, bytes in base64, 64-bit numbers as
+ * strings, and default values omitted.
  */
 final class JsonMessages {
     private static final JsonFormat.Printer PRINTER =
@@ -36,22 +36,22 @@ final class JsonMessages {
         try {
             return PRINTER.print(message);
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("an answer cannot be written as JSON", e);
+            throw new IllegalStateException("cannot write the response as JSON", e);
         }
     }
 
-    /** As {@link #print}, in parts: in one piece, a large answer would stand in memory three times. */
+    /** Like {@link #print}, but in chunks. In one piece, a large response would be in memory three times. */
     static List<HttpData> encode(Message message) {
         Parts parts = new Parts();
         try (Writer writer = new OutputStreamWriter(parts, StandardCharsets.UTF_8)) {
             PRINTER.appendTo(message, writer);
         } catch (IOException e) {
-            throw new IllegalStateException("an answer cannot be written as JSON", e);
+            throw new IllegalStateException("cannot write the response as JSON", e);
         }
         return parts.done;
     }
 
-    /** Collects what is written in parts of limited length. */
+    /** Collects the output in chunks of limited length. */
     private static final class Parts extends OutputStream {
         private static final int BYTES = 64 << 10;
 
@@ -99,9 +99,9 @@ final class JsonMessages {
     }
 
     /**
-     * The requests of a body: one JSON object after the other. An empty body is one request with nothing in it.
+     * Parses a body as a sequence of JSON requests. An empty body is one empty request.
      *
-     * @throws IllegalArgumentException whose message says what is wrong
+     * @throws IllegalArgumentException with a message for the client, if the body is invalid
      */
     static List<Message> parse(PrototypeMarshaller<Message> type, String body) {
         Message prototype = type.getMessagePrototype();
@@ -117,7 +117,7 @@ final class JsonMessages {
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException("body: " + JsonFault.reason(e) + " (expected: JSON)", e);
         } catch (RuntimeException e) {
-            // The iterator wraps what it meets.
+            // The iterator wraps parse errors in unchecked exceptions.
             throw new IllegalArgumentException("body: " + cause(e) + " (expected: JSON)", e);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

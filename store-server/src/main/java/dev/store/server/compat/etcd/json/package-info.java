@@ -1,4 +1,4 @@
-/** etcd's protocol as JSON over HTTP, for clients that have no gRPC. */
+/** etcd's JSON gateway, which serves the v3 API over HTTP to clients without gRPC. */
 @NullMarked
 package dev.store.server.compat.etcd.json;
 
