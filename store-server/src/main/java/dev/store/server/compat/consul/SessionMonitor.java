@@ -25,7 +25,7 @@ final class SessionMonitor implements KnownServices.Changes {
     private static final Logger LOG = LoggerFactory.getLogger(SessionMonitor.class);
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
-    /** After this time, a follower leaves a change to the leader. */
+    /** After this time, a Raft follower leaves a change to the leader. */
     private static final Duration FOLLOWER_MEMORY = Duration.ofSeconds(10);
 
     private final Core core;
@@ -84,7 +84,7 @@ final class SessionMonitor implements KnownServices.Changes {
                         ready -> run(namespace, next), core.threads().watches())
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
-                        LOG.debug("the checks of sessions were not examined: namespace={}", namespace, failure);
+                        LOG.debug("cannot examine the health checks of Consul sessions: namespace={}", namespace, failure);
                         markChanged(namespace);
                     }
                     synchronized (this) {

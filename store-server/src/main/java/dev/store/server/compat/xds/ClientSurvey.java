@@ -19,30 +19,34 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Asks all members about their clients, at the same time. */
+/** Queries all members in parallel about their xDS clients. */
 final class ClientSurvey {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private final Replica replica;
     private final Function<String, Channel> others;
 
-    /** @param others the way to the member at a client endpoint */
+    /**
+     * Creates the survey.
+     *
+     * @param others gives a channel to the member at a client endpoint
+     */
     ClientSurvey(Replica replica, Function<String, Channel> others) {
         this.replica = replica;
         this.others = others;
     }
 
     /**
-     * What a member has said.
+     * The response of one member.
      *
-     * @param said null if it has not answered in time
+     * @param said null if the member did not respond in time
      */
     record Answer<A>(String member, @Nullable A said) {}
 
     /**
-     * The answers of all members.
+     * Collects the responses of all members.
      *
-     * @param own answers for this one
+     * @param own gives this member's response
      */
     <A> CompletableFuture<List<Answer<A>>> ask(
             Supplier<A> own, Function<XdsPeerFutureStub, ListenableFuture<A>> other) {

@@ -14,14 +14,17 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * All clients of this member, by what they follow. The thread of the views only notes what has changed; who is to be told is found
- * on another one, and whom nothing of it concerns does not hear of it.
+ * The registry of this member's xDS clients, indexed by the services that they subscribe to. The thread that updates
+ * the views only records what has changed. Another thread notifies the affected subscribers, and no others.
  */
 final class Proxies implements KnownServices.Changes, TrafficPolicies.Listener {
-    /** What one followed resource takes, and some more. */
+    /** A generous estimate of the memory for one subscription. */
     static final int RESOURCE_BYTES = 200;
 
-    /** Is told, on a thread that others need too, that something may have changed which it follows. */
+    /**
+     * A subscriber. It is called on a shared thread when something that it subscribes to may have changed, and must not
+     * block.
+     */
     interface Follower {
         void changed();
     }
@@ -31,19 +34,27 @@ final class Proxies implements KnownServices.Changes, TrafficPolicies.Listener {
     private final Map<Place, Set<Follower>> followers = new ConcurrentHashMap<>();
     private final Set<ProxyStream<?, ?>> all = ConcurrentHashMap.newKeySet();
 
-    /** What has changed, and whether its policy has. */
+    /** The changed services, and for each whether its policy has changed. */
     private final Map<Place, Boolean> changed = new ConcurrentHashMap<>();
 
     private final AtomicLong resources = new AtomicLong();
     private final long most;
     private volatile boolean allChanged;
 
-    /** @param executor runs turns of streams */
+    /**
+     * Creates the registry.
+     *
+     * @param executor runs the pumps of the streams
+     */
     Proxies(Outline outline, Executor executor) {
         this(outline, executor, Runtime.getRuntime().maxMemory() / 10 / RESOURCE_BYTES);
     }
 
-    /** @param most how many resources all clients may follow together */
+    /**
+     * Creates the registry with a limit.
+     *
+     * @param most the maximum number of subscriptions of all clients together
+     */
     Proxies(Outline outline, Executor executor, long most) {
         this.outline = outline;
         this.notifier = new SerialTask(executor, this::tell);
@@ -60,7 +71,7 @@ final class Proxies implements KnownServices.Changes, TrafficPolicies.Listener {
         note(new Place(namespace, service), true);
     }
 
-    /** Something other than a policy has changed there. */
+    /** Records a change of something other than a policy. */
     void changed(Place place) {
         note(place, false);
     }
@@ -87,7 +98,7 @@ final class Proxies implements KnownServices.Changes, TrafficPolicies.Listener {
             all.forEach(ProxyStream::allChanged);
         }
         for (Place place : List.copyOf(changed.keySet())) {
-            // Before telling, so that what changes afterwards is told again.
+            // Removed before notifying, so that a later change causes another notification.
             boolean steered = Boolean.TRUE.equals(changed.remove(place));
             followers.getOrDefault(place, Set.of()).forEach(Follower::changed);
             if (outline.changed(place, steered)) {
@@ -127,12 +138,12 @@ final class Proxies implements KnownServices.Changes, TrafficPolicies.Listener {
         });
     }
 
-    /** Whether any client follows something there. */
+    /** Whether any client subscribes to the service. */
     boolean isFollowed(Place place) {
         return followers.containsKey(place);
     }
 
-    /** Counts resources that a client follows, or does no more; fails if all clients together would follow too many. */
+    /** Adds to the number of subscriptions, or subtracts from it; fails if the total would exceed the limit. */
     void count(int more) {
         if (resources.addAndGet(more) > most && more > 0) {
             resources.addAndGet(-more);
@@ -143,7 +154,7 @@ final class Proxies implements KnownServices.Changes, TrafficPolicies.Listener {
         }
     }
 
-    /** How many resources all clients follow together. */
+    /** The number of subscriptions of all clients together. */
     long resources() {
         return resources.get();
     }

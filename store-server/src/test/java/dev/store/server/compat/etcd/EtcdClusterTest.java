@@ -333,7 +333,8 @@ class EtcdClusterTest {
                                 .build()),
                 Code.FAILED_PRECONDITION,
                 "etcdserver: member \"n1\" is reached at " + first.getPeerURLs(0)
-                        + " and cannot be moved (expected: that URL; to move it, remove it and add it again)");
+                        + " and its address cannot be changed through etcd's API (expected: that URL;"
+                        + " to move the member, restart it at the new address)");
     }
 
     @Test

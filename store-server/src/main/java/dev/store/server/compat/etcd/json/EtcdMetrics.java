@@ -7,7 +7,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What dashboards and alerts for etcd look at, in its names and Prometheus' text, as far as it means the same here. */
+/**
+ * Writes the metrics that etcd's dashboards and alerts use, under etcd's names and in Prometheus' text format. Only
+ * metrics that mean the same in Store are included.
+ */
 public final class EtcdMetrics {
     private static final Path LINUX_MEMORY = Path.of("/proc/self/status");
 
@@ -15,15 +18,15 @@ public final class EtcdMetrics {
 
     private EtcdMetrics() {}
 
-    /** The lines for a member in this state. */
+    /** The metrics of a member with this status. */
     public static String text(StatusResponse status) {
         EtcdMetrics metrics = new EtcdMetrics();
         long self = status.getHeader().getMemberId();
         metrics.gauge("etcd_server_has_leader", "Whether a leader is known.", status.getLeader() == 0 ? 0 : 1);
-        metrics.gauge("etcd_server_is_leader", "Whether this member leads.", status.getLeader() == self ? 1 : 0);
-        metrics.gauge("etcd_server_is_learner", "Whether this member has no vote.", status.getIsLearner() ? 1 : 0);
+        metrics.gauge("etcd_server_is_leader", "Whether this member is the leader.", status.getLeader() == self ? 1 : 0);
+        metrics.gauge("etcd_server_is_learner", "Whether this member is a learner.", status.getIsLearner() ? 1 : 0);
         metrics.gauge(
-                "etcd_server_version{server_version=\"" + status.getVersion() + "\"}", "Version of the protocol.", 1);
+                "etcd_server_version{server_version=\"" + status.getVersion() + "\"}", "The etcd version that Store reports.", 1);
         metrics.gauge(
                 "etcd_server_proposals_committed_total", "Index of the last committed entry.", status.getRaftIndex());
         metrics.gauge(
@@ -32,18 +35,18 @@ public final class EtcdMetrics {
                 status.getRaftAppliedIndex());
         metrics.gauge("etcd_mvcc_db_total_size_in_bytes", "Size of the storage.", status.getDbSize());
         metrics.gauge(
-                "etcd_mvcc_db_total_size_in_use_in_bytes", "Size of what is not deleted.", status.getDbSizeInUse());
+                "etcd_mvcc_db_total_size_in_use_in_bytes", "Size of the live data in the storage.", status.getDbSizeInUse());
         metrics.gauge(
                 "etcd_debugging_mvcc_current_revision",
                 "Newest revision.",
                 status.getHeader().getRevision());
         residentBytes()
                 .ifPresent(
-                        bytes -> metrics.gauge("process_resident_memory_bytes", "Memory that the process has.", bytes));
+                        bytes -> metrics.gauge("process_resident_memory_bytes", "Resident memory size in bytes.", bytes));
         return metrics.text.toString();
     }
 
-    /** Known on Linux only. */
+    /** The resident set size; available on Linux only. */
     private static Optional<Long> residentBytes() {
         try (Stream<String> lines = Files.lines(LINUX_MEMORY)) {
             return lines.filter(line -> line.startsWith("VmRSS:"))
