@@ -84,7 +84,10 @@ final class SessionMonitor implements KnownServices.Changes {
                         ready -> run(namespace, next), core.threads().watches())
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
-                        LOG.debug("cannot examine the health checks of Consul sessions: namespace={}", namespace, failure);
+                        LOG.debug(
+                                "cannot examine the health checks of Consul sessions: namespace={}",
+                                namespace,
+                                failure);
                         markChanged(namespace);
                     }
                     synchronized (this) {

@@ -16,10 +16,6 @@ final class QueryFigures {
 
     void measure(Figures figures) {
         byCode.forEach((code, count) -> figures.counter(
-                "store_dns_queries",
-                "DNS queries, by response code.",
-                count.sum(),
-                "code",
-                Rcode.string(code)));
+                "store_dns_queries", "DNS queries, by response code.", count.sum(), "code", Rcode.string(code)));
     }
 }

@@ -126,7 +126,7 @@ final class EtcdCluster implements BindableService {
         if (!urls.nameOnly(request.getPeerURLsList(), member.raftEndpoint())) {
             throw EtcdErrors.refused("member \"" + member.name() + "\" is reached at " + url
                     + " and its address cannot be changed through etcd's API (expected: that URL; to move"
-                            + " the member, restart it at the new address)");
+                    + " the member, restart it at the new address)");
         }
         return CompletableFuture.completedFuture(MemberUpdateResponse.newBuilder()
                 .setHeader(headers.withoutRevision())

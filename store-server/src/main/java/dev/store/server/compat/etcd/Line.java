@@ -169,8 +169,8 @@ final class Line {
         if (waiting.size() >= Limits.LOCK_WAITS_PER_MEMBER) {
             throw new StoreException(
                     ErrorCode.OVERLOADED,
-                    "waiting lock and election calls: " + waiting.size() + " (expected: fewer than " + Limits.LOCK_WAITS_PER_MEMBER
-                            + ")");
+                    "waiting lock and election calls: " + waiting.size() + " (expected: fewer than "
+                            + Limits.LOCK_WAITS_PER_MEMBER + ")");
         }
         waiting.add(call);
         if (stopped) {

@@ -92,7 +92,8 @@ final class ObserveCall extends AnswerStream<LeaderResponse> {
         if (candidates.size() > Limits.LOCK_QUEUE) {
             throw new StoreException(
                     ErrorCode.RESULT_TOO_LARGE,
-                    "candidates: more than " + Limits.LOCK_QUEUE + " (expected: at most that many in an observed election)");
+                    "candidates: more than " + Limits.LOCK_QUEUE
+                            + " (expected: at most that many in an observed election)");
         }
     }
 

@@ -51,9 +51,7 @@ final class Bootstrap {
         this.namespace = namespace;
         if (request.getNode().isEmpty() || request.getNode().length() > Limits.DISCOVERY_NAME_CHARACTERS) {
             throw XdsService.invalid(
-                    "node",
-                    "\"\"",
-                    "the client's node id, 1 to " + Limits.DISCOVERY_NAME_CHARACTERS + " characters");
+                    "node", "\"\"", "the client's node id, 1 to " + Limits.DISCOVERY_NAME_CHARACTERS + " characters");
         }
         if (request.getServicesCount() > SERVICES) {
             throw XdsService.invalid("services", request.getServicesCount() + "", "at most " + SERVICES);

@@ -21,6 +21,10 @@ final class Refusals {
 
     void measure(Figures figures) {
         counts.forEach((kind, count) -> figures.counter(
-                "store_xds_refusals", "Responses that xDS clients rejected (NACKs).", count.get(), "kind", kind.label()));
+                "store_xds_refusals",
+                "Responses that xDS clients rejected (NACKs).",
+                count.get(),
+                "kind",
+                kind.label()));
     }
 }

@@ -67,7 +67,8 @@ final class EtcdGateway implements HttpService {
         MethodDescriptor<Message, Message> method = EtcdPaths.method(context.path());
         if (method == null) {
             return HttpErrors.answer(
-                    Status.Code.NOT_FOUND, "path: " + context.path() + " (expected: a path of etcd's JSON gateway, /v3/…)");
+                    Status.Code.NOT_FOUND,
+                    "path: " + context.path() + " (expected: a path of etcd's JSON gateway, /v3/…)");
         }
         if (request.method() != HttpMethod.POST) {
             return HttpErrors.notAllowed(HttpMethod.POST);

@@ -23,10 +23,13 @@ public final class EtcdMetrics {
         EtcdMetrics metrics = new EtcdMetrics();
         long self = status.getHeader().getMemberId();
         metrics.gauge("etcd_server_has_leader", "Whether a leader is known.", status.getLeader() == 0 ? 0 : 1);
-        metrics.gauge("etcd_server_is_leader", "Whether this member is the leader.", status.getLeader() == self ? 1 : 0);
+        metrics.gauge(
+                "etcd_server_is_leader", "Whether this member is the leader.", status.getLeader() == self ? 1 : 0);
         metrics.gauge("etcd_server_is_learner", "Whether this member is a learner.", status.getIsLearner() ? 1 : 0);
         metrics.gauge(
-                "etcd_server_version{server_version=\"" + status.getVersion() + "\"}", "The etcd version that Store reports.", 1);
+                "etcd_server_version{server_version=\"" + status.getVersion() + "\"}",
+                "The etcd version that Store reports.",
+                1);
         metrics.gauge(
                 "etcd_server_proposals_committed_total", "Index of the last committed entry.", status.getRaftIndex());
         metrics.gauge(
@@ -35,14 +38,16 @@ public final class EtcdMetrics {
                 status.getRaftAppliedIndex());
         metrics.gauge("etcd_mvcc_db_total_size_in_bytes", "Size of the storage.", status.getDbSize());
         metrics.gauge(
-                "etcd_mvcc_db_total_size_in_use_in_bytes", "Size of the live data in the storage.", status.getDbSizeInUse());
+                "etcd_mvcc_db_total_size_in_use_in_bytes",
+                "Size of the live data in the storage.",
+                status.getDbSizeInUse());
         metrics.gauge(
                 "etcd_debugging_mvcc_current_revision",
                 "Newest revision.",
                 status.getHeader().getRevision());
         residentBytes()
-                .ifPresent(
-                        bytes -> metrics.gauge("process_resident_memory_bytes", "Resident memory size in bytes.", bytes));
+                .ifPresent(bytes ->
+                        metrics.gauge("process_resident_memory_bytes", "Resident memory size in bytes.", bytes));
         return metrics.text.toString();
     }
 
