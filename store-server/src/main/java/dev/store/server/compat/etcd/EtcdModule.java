@@ -71,8 +71,7 @@ public final class EtcdModule implements ServerModule {
                 parts, core.threads().timer(), core.settings().tls().mode());
         ports.grpc().add(cluster.bindService(), MemberUrls.interceptor(), translator);
         ports.http()
-                .add(new EtcdJson("{\"etcdserver\":\"" + VERSION + "\",\"etcdcluster\":\"" + CLUSTER_VERSION
-                        + "\",\"storage\":\"" + CLUSTER_VERSION + "\"}"));
+                .add(new EtcdJson(VERSION, CLUSTER_VERSION));
     }
 
     /** Adds metrics under etcd's names, for existing dashboards and alerts. */

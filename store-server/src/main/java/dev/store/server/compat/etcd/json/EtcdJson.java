@@ -1,5 +1,6 @@
 package dev.store.server.compat.etcd.json;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
@@ -14,15 +15,16 @@ public final class EtcdJson implements Guest {
     /** JSON is one more encoding of the same interface as etcd over gRPC. */
     private static final String INTERFACE = "etcd";
 
-    private final String version;
+    private final String versionBody;
 
     /**
      * Creates the routes.
      *
-     * @param version the response body of {@code /version}
+     * @param serverVersion the etcd version that {@code /version} reports
+     * @param clusterVersion the cluster and storage version that it reports
      */
-    public EtcdJson(String version) {
-        this.version = version;
+    public EtcdJson(String serverVersion, String clusterVersion) {
+        this.versionBody = JsonNodeFactory.instance.objectNode().put("etcdserver", serverVersion).put("etcdcluster", clusterVersion).put("storage", clusterVersion).toString();
     }
 
     @Override
@@ -30,7 +32,7 @@ public final class EtcdJson implements Guest {
         routes.addPublic(
                         "/version",
                         (context, request) -> request.method() == HttpMethod.GET
-                                ? HttpResponse.of(HttpStatus.OK, MediaType.JSON, version)
+                                ? HttpResponse.of(HttpStatus.OK, MediaType.JSON, versionBody)
                                 : HttpErrors.notAllowed(HttpMethod.GET))
                 .addBelow("/v3/", INTERFACE, new EtcdGateway(store))
                 .addBelow("/v3beta/", INTERFACE, new EtcdGateway(store));

@@ -1,5 +1,7 @@
 package dev.store.server.compat.etcd.json;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
@@ -7,7 +9,6 @@ import com.linecorp.armeria.common.HttpResponseWriter;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
-import dev.store.server.core.http.HttpErrors;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
@@ -72,10 +73,14 @@ final class JsonLines implements ClientResponseObserver<Message, Message> {
 
     /** The last line of a stream that failed, with the fields of both the current gateway and that of etcd 3.4. */
     private static String ofFailure(Status.Code code, String message) {
-        int http = EtcdGateway.httpStatus(code).code();
-        return "{\"error\":{\"code\":" + code.value() + ",\"grpc_code\":" + code.value() + ",\"http_code\":" + http
-                + ",\"message\":"
-                + HttpErrors.quoted(message) + ",\"http_status\":"
-                + HttpErrors.quoted(HttpStatus.valueOf(http).reasonPhrase()) + "}}";
+        HttpStatus http = EtcdGateway.httpStatus(code);
+        ObjectNode line = JsonNodeFactory.instance.objectNode();
+        line.putObject("error")
+                .put("code", code.value())
+                .put("grpc_code", code.value())
+                .put("http_code", http.code())
+                .put("message", message)
+                .put("http_status", http.reasonPhrase());
+        return line.toString();
     }
 }
