@@ -53,7 +53,7 @@ record CatalogCheck(String id, String serviceId, JsonNode form) {
             if (id.isEmpty() && serviceId.isEmpty()) {
                 throw ConsulException.badRequest("Missing CheckID: a check needs a CheckID or a Name");
             }
-            // Consul rejects these forms. Store has always accepted them as checks of the service.
+            // Consul rejects these forms. Store accepts them as checks of the service, as earlier releases did.
             boolean ofService = id.isEmpty() || i >= outside || CheckForm.hasKind(form);
             String owner = Json.text(form, "ServiceID");
             checks.add(new CatalogCheck(

@@ -139,7 +139,8 @@ final class ConsulService implements WholeAnswers {
         if (ask.method() != HttpMethod.PUT || !(agent || path.startsWith("catalog/"))) {
             return handler.answer(ask);
         }
-        // The write may fail a check that a session depends on, or let one pass that has just failed.
+        // The write may turn a check critical that a session depends on, or make a critical check pass again. So the
+        // sessions are examined both before and after it.
         String namespace = Backend.namespace(ask);
         return ask.onEventLoop(monitor.settle(namespace))
                 .thenCompose(settled -> handler.answer(ask))

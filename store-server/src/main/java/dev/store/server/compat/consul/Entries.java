@@ -90,7 +90,7 @@ final class Entries {
             }
             if (weight() > MAX_BYTES) {
                 throw new ConsulException(
-                        413, "result: more than " + MAX_BYTES + " bytes (expected: less; use a longer prefix)");
+                        413, "result: more than " + MAX_BYTES + " bytes (expected: a smaller result; use a longer prefix)");
             }
             return page(
                     ask,

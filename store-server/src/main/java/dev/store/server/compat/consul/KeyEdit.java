@@ -203,7 +203,7 @@ final class KeyEdit {
             throw new ConsulException(
                     413,
                     "the request needs more than " + Limits.REQUEST_BYTES + " bytes or " + ConsulKeys.TXN_OPERATIONS
-                            + " writes; split it, or wait until the lock delays of a deleted tree have ended");
+                            + " writes; split it, or wait until the lock delays of a deleted tree have expired");
         }
         return ask.call(KVGrpc.getTxnMethod(), request);
     }

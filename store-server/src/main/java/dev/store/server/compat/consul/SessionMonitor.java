@@ -15,9 +15,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides when {@link SessionInvalidator} examines the sessions of a namespace. Thread-safe.
  *
- * <p>The leader examines them after each change of the namespace's services, and in all namespaces at the start of its term, so a
- * failed check is not lost with a leader. In addition, a member examines them before and after it serves a write to the agent or the
- * catalog. A client that has failed a check therefore finds its session ended, even if the check passes again right away.
+ * <p>The leader examines them after each change of the namespace's services, and in all namespaces at the start of its
+ * term, so a leader change does not hide a failed check. In addition, a member examines them before and after it serves
+ * a write to the agent or the catalog. A client that has failed a check therefore finds its session invalidated, even
+ * if the check passes again right away.
  *
  * <p>One pass runs at a time for a namespace. All changes during a pass share the next one.
  */

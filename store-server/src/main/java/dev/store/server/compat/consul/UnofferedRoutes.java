@@ -3,7 +3,9 @@ package dev.store.server.compat.consul;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The routes of Consul that Store does not offer. Each gets status 404, with the feature of Store to use in its place. */
+/**
+ * The Consul routes that Store does not support. Each returns status 404 and names the Store feature to use instead.
+ */
 final class UnofferedRoutes {
     private static final String MEMBERS = "change members with `store member`";
     private static final String MESH = "Store has no service mesh; route traffic with `store traffic`";

@@ -74,7 +74,7 @@ final class DnsPort implements AutoCloseable {
         ChannelFuture bound = binding.awaitUninterruptibly();
         if (!bound.isSuccess()) {
             throw new IOException(
-                    "dns listen address " + listen + ": cannot be listened on: " + bound.cause(), bound.cause());
+                    "cannot listen on the DNS address " + listen + ": " + bound.cause(), bound.cause());
         }
         return bound.channel();
     }

@@ -58,7 +58,8 @@ final class ServiceLookup {
         if (permissions.allows(NameSpan.of(checked))) {
             return answer(matches, checked);
         }
-        // A resolver passes this name on its way to a longer one that the caller may read.
+        // With query name minimization, a resolver may ask for this name on its way to a longer one that the caller may
+        // read.
         return hasChildren()
                 .thenCompose(branch -> branch
                         ? CompletableFuture.completedFuture(new Result(List.of(), true))

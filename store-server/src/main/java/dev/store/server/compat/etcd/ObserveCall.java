@@ -93,7 +93,7 @@ final class ObserveCall extends AnswerStream<LeaderResponse> {
             throw new StoreException(
                     ErrorCode.RESULT_TOO_LARGE,
                     "candidates: more than " + Limits.LOCK_QUEUE
-                            + " (expected: at most that many in an observed election)");
+                            + " (expected: at most that many in an election that is observed)");
         }
     }
 

@@ -34,7 +34,7 @@ final class Xml {
             XMLStreamReader reader = factory.createXMLStreamReader(new ByteArrayInputStream(document));
             while (reader.next() != XMLStreamConstants.START_ELEMENT) {
                 if (reader.getEventType() == XMLStreamConstants.DTD) {
-                    throw EurekaException.badRequest("XML: a document type (expected: none)");
+                    throw EurekaException.badRequest("XML: a DOCTYPE declaration is not allowed");
                 }
             }
             ObjectNode root = JsonNodeFactory.instance.objectNode();
@@ -73,7 +73,7 @@ final class Xml {
                     return fields;
                 }
                 case XMLStreamConstants.ENTITY_REFERENCE ->
-                    throw EurekaException.badRequest("XML: an entity (expected: text)");
+                    throw EurekaException.badRequest("XML: an entity reference is not allowed");
                 default -> {
                     // Comments and processing instructions are ignored.
                 }

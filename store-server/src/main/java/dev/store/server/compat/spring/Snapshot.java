@@ -139,7 +139,7 @@ final class Snapshot implements Entries {
     private static StoreException tooLarge(String limit) {
         return new StoreException(
                 ErrorCode.RESULT_TOO_LARGE,
-                "configuration of an application: more than " + limit + " (expected: less)");
+                "the configuration of the application has more than " + limit + "; use fewer or smaller entries");
     }
 
     @Override

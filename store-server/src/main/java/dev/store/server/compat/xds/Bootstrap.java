@@ -169,10 +169,13 @@ final class Bootstrap {
     }
 
     /**
-     * gRPC moves to the next server of the file only while it lacks a resource (gRFC A71), so a running client would wait for its dead
-     * member. Among the addresses of one server it does reconnect, which is why all members come first as one {@code ipv4:} target.
-     * Go and Java do not know that scheme, and fall back to the separate entries. Under TLS the target would be taken for the name
-     * in the certificate.
+     * The server URIs of a gRPC bootstrap file.
+     *
+     * <p>gRPC moves to the next server of the file only while it lacks a resource (gRFC A71), so a running client would
+     * keep waiting for a member that is down. It does fail over among the addresses of one server, so the first entry
+     * lists all members as one {@code ipv4:} target. Go and Java do not know that scheme, and fall back to the separate
+     * entries. With TLS this entry is left out, because clients would expect the whole target as the name in the
+     * certificate.
      */
     private List<String> serverUris() {
         List<String> uris = members.stream().map(Endpoint::toString).collect(Collectors.toCollection(ArrayList::new));

@@ -149,8 +149,9 @@ final class Proxies implements KnownServices.Changes, TrafficPolicies.Listener {
             resources.addAndGet(-more);
             throw new StoreException(
                     ErrorCode.OVERLOADED,
-                    "resources that clients of xDS follow: more than " + most
-                            + " (expected: fewer on this member, or a larger -Xmx)");
+                    "xDS resource subscriptions on this member: more than " + most
+                            + " (expected: at most that many; spread the clients over more members, or"
+                                    + " raise -Xmx)");
         }
     }
 

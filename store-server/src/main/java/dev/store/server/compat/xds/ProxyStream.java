@@ -79,7 +79,7 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
 
     private void changed(Followed item) {
         if (unread.isTooLong()) {
-            fail(Unread.refusal("stream of xDS", "connect again"));
+            fail(Unread.refusal("xDS stream", "reconnect"));
             return;
         }
         changed.add(item);
@@ -223,7 +223,7 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
         if (subscription.size() >= Limits.XDS_RESOURCES) {
             throw new StoreException(
                     ErrorCode.TOO_LARGE,
-                    "resources of one kind: more than " + Limits.XDS_RESOURCES + " (expected: fewer on a stream)");
+                    "subscriptions to one resource type: more than " + Limits.XDS_RESOURCES + " (expected: at most that many on one xDS stream)");
         }
         parts.proxies().count(1);
         Followed item = new Followed(name, subscription, note);
@@ -301,7 +301,8 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
                 outbound.invalidate();
             }
             findClusters();
-            // Their own notification may come in the next run of the pump, when the old clusters would be gone.
+            // Mark the filters and routes as changed now. Their own notification may come only in the next run of the
+            // pump, when the old clusters would already be gone.
             Stream.of(ResourceKind.FILTER, ResourceKind.ROUTES)
                     .flatMap(kind -> Stream.ofNullable(exchanges.get(kind)))
                     .forEach(exchange -> exchange.subscription().allChanged());

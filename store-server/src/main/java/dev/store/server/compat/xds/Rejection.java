@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Something that an xDS client has rejected, and that it is served without.
+ * A resource or traffic policy that an xDS client has rejected (NACK). The client is served without it.
  *
  * @param culprit names the resource or the policy; empty if it is not known which one is at fault
  * @param reason the client's error message

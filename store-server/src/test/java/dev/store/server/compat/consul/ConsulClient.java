@@ -12,7 +12,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Requests as clients of Consul make them. */
+/** A test client for Consul's HTTP API. */
 final class ConsulClient {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -25,7 +25,11 @@ final class ConsulClient {
         this(port, "");
     }
 
-    /** @param token proves who asks; empty for nobody */
+    /**
+     * Creates a client.
+     *
+     * @param token the caller's token; empty for an anonymous caller
+     */
     ConsulClient(int port, String token) {
         this.token = token;
         url = "http://127.0.0.1:" + port + "/v1/";
@@ -71,7 +75,7 @@ final class ConsulClient {
         return later(method, path, body).join();
     }
 
-    /** For a request that waits. */
+    /** Sends a GET request without waiting for the response, for blocking queries. */
     CompletableFuture<Answer> later(String path) {
         return later("GET", path, "");
     }

@@ -10,6 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the setting that names the Consul datacenter. */
 class ConsulDatacenterTest {
     @Test
     void aNamedDatacenterIsShownAndOthersAreRefused(@TempDir Path directory) throws IOException {

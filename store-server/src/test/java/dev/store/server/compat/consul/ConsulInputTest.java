@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What clients of Consul send by mistake, or because Consul takes it. */
+/** Tests invalid and unusual input to the Consul API, including input that Consul tolerates. */
 class ConsulInputTest extends OneNode {
     private ConsulClient consul;
     private String key;
@@ -89,7 +89,7 @@ class ConsulInputTest extends OneNode {
             Answer answer = consul.get("health/service/" + service);
 
             assertThat(answer.body()).as(service).isEqualTo("[]");
-            // Whoever waits for it is held, and does not ask again and again.
+            // A blocking query must wait, or the client would poll in a tight loop.
             assertThat(consul.get("health/service/" + service + "?wait=20ms&index=" + answer.index())
                             .index())
                     .isEqualTo(answer.index());

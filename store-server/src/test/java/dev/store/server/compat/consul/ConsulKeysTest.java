@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Keys and sessions by Consul's HTTP API. */
+/** Tests keys, sessions and transactions through Consul's HTTP API. */
 class ConsulKeysTest extends OneNode {
     private ConsulClient consul;
     private String key;
@@ -43,12 +43,12 @@ class ConsulKeysTest extends OneNode {
                         .build());
     }
 
-    /** What waits is seen by its watch. */
+    /** Starts a blocking query, and returns once its watch is open. */
     private CompletableFuture<Answer> waiting(String path) {
-        // The watch of an earlier query ends a moment after its answer.
-        TestCluster.await("no watch", () -> node().server().replica().watchHub().size() == 0);
+        // The watch of an earlier query is closed shortly after its response.
+        TestCluster.await("all watches are closed", () -> node().server().replica().watchHub().size() == 0);
         CompletableFuture<Answer> answer = consul.later(path);
-        TestCluster.await("a watch", () -> node().server().replica().watchHub().size() > 0);
+        TestCluster.await("the query's watch is open", () -> node().server().replica().watchHub().size() > 0);
         return answer;
     }
 
@@ -154,7 +154,7 @@ class ConsulKeysTest extends OneNode {
         assertThat(consul.get(key).index()).isGreaterThan(index);
         assertThat(consul.put(key + "?acquire=" + other, "2").body()).isEqualTo("false");
         TestCluster.await(
-                "the end of the delay",
+                "the lock delay expires",
                 () -> consul.put(key + "-hasty?acquire=" + other, "2").body().equals("true"));
     }
 

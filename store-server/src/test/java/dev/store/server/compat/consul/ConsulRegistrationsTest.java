@@ -25,7 +25,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The identity of services, checks and nodes in Consul's API. Each test has a namespace of its own. Bodies use single quotes. */
+/**
+ * Tests the identity of services, checks and nodes in Consul's API. Each test has its own namespace. Request bodies are
+ * written with single quotes.
+ */
 class ConsulRegistrationsTest extends OneNode {
     private static final String EXTERNAL = "{'Node':'ext','Address':'10.0.0.5',";
     private static final AtomicInteger NAMESPACES = new AtomicInteger();
@@ -170,7 +173,7 @@ class ConsulRegistrationsTest extends OneNode {
         String service =
                 "{'Name':'w','Checks':[{'CheckID':'a','TTL':'1s','Status':'passing'},{'CheckID':'b','TTL':'1h'}]}";
         register(service);
-        TestCluster.await("the expiry", () -> {
+        TestCluster.await("the check's TTL expires", () -> {
             put("agent/check/pass/b", "");
             return checks("health/checks/w").equals(List.of("a critical", "b passing"));
         });

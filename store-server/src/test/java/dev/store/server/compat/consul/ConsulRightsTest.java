@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Consul's paths ask for the rights that the calls behind them need. */
+/** Tests that each Consul route requires the same permissions as the calls behind it. */
 class ConsulRightsTest extends OneNode {
     @Test
     void eachPathIsForThoseWhoMayMakeTheCallsBehindIt() throws IOException {

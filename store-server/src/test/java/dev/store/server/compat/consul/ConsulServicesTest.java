@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Services by Consul's HTTP API. */
+/** Tests services through Consul's HTTP API. */
 class ConsulServicesTest extends OneNode {
     private ConsulClient consul;
     private String service;
@@ -188,7 +188,7 @@ class ConsulServicesTest extends OneNode {
         assertThat(passing().get(0).get("Node").get("Node").asText()).isEqualTo("outside");
 
         consul.put("catalog/deregister", "{\"Node\":\"outside\"}");
-        TestCluster.await("nothing left", () -> instances().isEmpty());
+        TestCluster.await("all instances are deregistered", () -> instances().isEmpty());
     }
 
     @Test

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The life of Consul's sessions, as a client of a follower sees it. */
+/** Tests the life cycle of Consul sessions, through a Raft follower. */
 @Timeout(120)
 class ConsulSessionsTest {
     @RegisterExtension
@@ -104,7 +104,7 @@ class ConsulSessionsTest {
                                 .setId(name))
                         .build());
 
-        TestCluster.await("the deletion of the key", () -> consul.get(key).status() == 404);
+        TestCluster.await("the key is deleted", () -> consul.get(key).status() == 404);
         assertThat(info(session)).isEmpty();
     }
 
@@ -186,7 +186,7 @@ class ConsulSessionsTest {
         register("passing");
 
         TestCluster.await(
-                "the end of the session",
+                "the session is invalidated",
                 () -> cluster.leader().server().replica().lease(id.lease()).isEmpty());
         assertThat(consul.get(key + "?raw").body()).isEqualTo("v");
     }

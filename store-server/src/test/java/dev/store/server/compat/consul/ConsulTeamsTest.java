@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Callers with the least permissions that docs/compatibility/consul.md names do their whole job at every member, and nobody else's. */
+/**
+ * Tests tenant isolation. With the minimal permissions that docs/compatibility/consul.md lists, a caller can do its
+ * whole job on every member, and cannot affect another team.
+ */
 @Timeout(120)
 class ConsulTeamsTest {
     private static final AccessAction READ = AccessAction.ACCESS_ACTION_READ;

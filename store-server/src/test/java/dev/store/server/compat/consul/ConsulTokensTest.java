@@ -17,7 +17,7 @@ import dev.store.server.testing.OneNode;
 import dev.store.server.testing.TestCluster;
 import org.junit.jupiter.api.Test;
 
-/** Rights by Consul's HTTP API: its tokens are those of Store. */
+/** Tests that Consul's HTTP API accepts Store's tokens and applies their roles. */
 class ConsulTokensTest extends OneNode {
     private static final String PASSWORD = "correct horse";
 

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Whatever callers of Consul's interface send is taken, or refused with a text that says why. */
+/** Fuzzes the parsers of the Consul API. Any input must be accepted, or rejected with a message that says why. */
 class ParsersFuzzTest {
     private static final FilterType TYPE = FilterType.HEALTH.with(FilterType.STRING, "Status");
     private static final JsonNode OBJECT = Json.read(HttpData.ofUtf8(

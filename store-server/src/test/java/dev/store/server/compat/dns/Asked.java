@@ -28,7 +28,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Questions about services that lie only in memory. */
+/** A test fixture that sends DNS queries to a responder whose services exist only in memory. */
 final class Asked implements KnownServices {
     private static final InetAddress LOCAL = InetAddress.getLoopbackAddress();
 
@@ -56,7 +56,7 @@ final class Asked implements KnownServices {
         return responder;
     }
 
-    /** Adds a service of instances that serve. */
+    /** Adds a service with healthy instances. */
     Asked with(String service, Instance.Builder... instances) {
         return withStates(
                 service,
@@ -75,7 +75,7 @@ final class Asked implements KnownServices {
         return this;
     }
 
-    /** An instance with a port that has a name, or not. */
+    /** An instance with one port, whose name may be empty. */
     static Instance.Builder at(String address, int port, String name, String... tags) {
         return Instance.newBuilder()
                 .setNode("node-" + port)
@@ -101,7 +101,7 @@ final class Asked implements KnownServices {
 
     @Override
     public void follow(Changes changes) {
-        // They stay as they are.
+        // The services do not change during a test.
     }
 
     Message answer(String name, int type) throws IOException {
@@ -115,7 +115,7 @@ final class Asked implements KnownServices {
     byte[] answer(Message query, InetAddress from, boolean udp) {
         byte[] answer = responder.answer(query.toWire(), from, LOCAL, udp).join();
         if (answer == null) {
-            throw new AssertionError("no answer to " + query);
+            throw new AssertionError("no response to " + query);
         }
         return answer;
     }
@@ -130,7 +130,7 @@ final class Asked implements KnownServices {
         return query;
     }
 
-    /** What the records of an answer say. */
+    /** The records of the answer section, as text. */
     List<String> told(String name, int type) throws IOException {
         return answer(name, type).getSection(Section.ANSWER).stream()
                 .map(record -> Type.string(record.getType()) + " " + record.rdataToString())

@@ -28,7 +28,7 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
-/** The DNS port of a node, asked over the network. */
+/** Tests the DNS port of a node over the network. */
 @Timeout(60)
 class DnsPortTest {
     @TempDir

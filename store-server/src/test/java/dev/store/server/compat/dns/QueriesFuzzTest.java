@@ -12,7 +12,7 @@ import org.xbill.DNS.Message;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Type;
 
-/** Whatever bytes come are answered, or get no answer. */
+/** Fuzzes the DNS responder. Any packet gets a response or is dropped, and never causes an exception. */
 class QueriesFuzzTest {
     private final Asked dns = new Asked().with("web", Asked.at("10.0.0.1", 80, "http", "green"));
 
@@ -38,7 +38,7 @@ class QueriesFuzzTest {
                 });
     }
 
-    /** Each byte as a character. */
+    /** Encodes a query as a string with one character for each byte. */
     private static String text(Message query) {
         return new String(query.toWire(), StandardCharsets.ISO_8859_1);
     }

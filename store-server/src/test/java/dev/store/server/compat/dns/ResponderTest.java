@@ -21,7 +21,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** What is answered to queries, by services that lie in memory. */
+/** Tests the responses to DNS queries, with services in memory. */
 class ResponderTest {
     private final Asked dns = new Asked()
             .with(

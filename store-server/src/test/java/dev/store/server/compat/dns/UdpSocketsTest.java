@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.xbill.DNS.Type;
 
-/** The source address of responses from a wildcard listener. Needs Linux, where all of 127.0.0.0/8 is local. */
+/** Tests the source address of responses from a wildcard listener. Needs Linux, where all of 127.0.0.0/8 is local. */
 @Tag("full")
 @Timeout(60)
 class UdpSocketsTest {

@@ -19,7 +19,7 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.TXTRecord;
 import org.xbill.DNS.Type;
 
-/** Consul's name forms and the rules of the DNS RFCs, on services in memory. */
+/** Tests Consul's name forms and the rules of the DNS RFCs, with services in memory. */
 class ZoneTest {
     private final Asked dns = new Asked()
             .with("web", Asked.at("10.0.0.1", 80, "http", "green", "v1.2.3").setNode("host.example.com"))

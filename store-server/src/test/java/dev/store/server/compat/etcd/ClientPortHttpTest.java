@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The client port answers HTTP/1 beside gRPC, as etcd's does. */
+/** Tests that the client port serves HTTP/1 as well as gRPC, as etcd's does. */
 @Timeout(60)
 class ClientPortHttpTest extends OneEtcdNode {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -89,7 +89,7 @@ class ClientPortHttpTest extends OneEtcdNode {
         assertThat(answer.body()).contains("http://example.org").contains("http.listen");
     }
 
-    /** A preface may come in pieces, of which the first could be that of a POST. */
+    /** The HTTP/2 preface may arrive in pieces, and its first byte is also that of a POST. */
     @Test
     void httpTwoIsRecognisedByteForByte() throws Exception {
         byte[] preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0".getBytes(StandardCharsets.US_ASCII);

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Users and roles as etcd's clients know them, with the texts that they compare. */
+/** Tests etcd's Auth service, including the error texts that etcd's clients compare. */
 class EtcdAuthTest extends OneEtcdNode {
     private static final String PASSWORD = "correct horse";
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
@@ -62,14 +62,14 @@ class EtcdAuthTest extends OneEtcdNode {
                 .userList(AuthUserListRequest.getDefaultInstance())
                 .getUsersList()
                 .contains("root")) {
-            // The members' rules are known a moment after the start.
+            // The feature level that allows users is reached shortly after the start.
             TestCluster.awaitServed("the first user", () -> addUser("root"));
             etcd.auth().roleAdd(AuthRoleAddRequest.newBuilder().setName("root").build());
             etcd.auth().userGrantRole(grant("root", "root"));
         }
     }
 
-    /** Others of this class begin without rights. */
+    /** Each test of this class starts with access control off. */
     @AfterEach
     void disable() {
         var unused = AccessGrpc.newBlockingStub(node.channel())
@@ -262,7 +262,7 @@ class EtcdAuthTest extends OneEtcdNode {
         as(root, etcd.kv()).put(EtcdStubs.putOf(key("a"), "2").build());
 
         assertThat(watch.ended())
-                .as("a status after which clients log in again")
+                .as("a status that makes clients log in again")
                 .failsWithin(Duration.ofSeconds(20))
                 .withThrowableThat()
                 .withMessageContaining("UNAVAILABLE: etcdserver: invalid auth token");
@@ -353,7 +353,7 @@ class EtcdAuthTest extends OneEtcdNode {
                 .getToken();
     }
 
-    /** Empty while nobody needs one. */
+    /** The user's token; empty while authentication is disabled. */
     private String tokenOf(String user) {
         try {
             return authenticate(user, PASSWORD);

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What concerns all members: three of them, and a fourth. */
+/** Tests etcd's Cluster and Maintenance services on three members, to which one test adds a fourth. */
 @Timeout(120)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class EtcdClusterTest {
@@ -241,12 +241,12 @@ class EtcdClusterTest {
     void leadershipMovesToTheMemberNamed() {
         Node target = cluster.follower();
 
-        TestCluster.awaitServed("a transfer", () -> at(cluster.leader())
+        TestCluster.awaitServed("the leadership transfer", () -> at(cluster.leader())
                 .maintenance()
                 .moveLeader(
                         MoveLeaderRequest.newBuilder().setTargetID(idOf(target)).build()));
 
-        TestCluster.await("another leader", () -> cluster.leader() == target);
+        TestCluster.await("the target is the leader", () -> cluster.leader() == target);
         Refusal.expect(
                 () -> at(target)
                         .maintenance()
@@ -269,10 +269,11 @@ class EtcdClusterTest {
                         .addPeerURLs(url)
                         .setIsLearner(true)
                         .build());
-        TestCluster.await("the learner", () -> members(cluster.node(0)).size() == 4);
+        TestCluster.await("the learner is listed", () -> members(cluster.node(0)).size() == 4);
         long id = members(cluster.node(0)).get(3).getID();
-        TestCluster.await("the promotion", () -> promoted(etcd, id));
-        // A majority promotes it: neither the member that was asked nor the new one need have heard yet.
+        TestCluster.await("the learner is promoted", () -> promoted(etcd, id));
+        // A quorum commits the promotion, so the member that got the request and the new member may not have applied it
+        // yet.
         TestCluster.await("four voters", () -> members(cluster.node(0)).stream().noneMatch(Member::getIsLearner));
         TestCluster.await("the new member is ready", joining::ready);
 

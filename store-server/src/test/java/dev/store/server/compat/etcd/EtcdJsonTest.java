@@ -29,12 +29,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** etcd's JSON gateway on the HTTP port of a node, beside that of a real etcd. */
+/** Tests etcd's JSON gateway on the HTTP port of a node. */
 @Timeout(120)
 class EtcdJsonTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Of one connection to the gRPC port, which callers of this port do not share. */
+    /** The limit of calls on one connection to the gRPC port. It must not apply to all HTTP callers together. */
     private static final int CALLS = 3;
 
     private final HttpClient client =

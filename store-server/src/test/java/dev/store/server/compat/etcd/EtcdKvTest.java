@@ -25,6 +25,7 @@ import io.grpc.stub.MetadataUtils;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests puts, ranges, deletions and compaction through etcd's KV service. */
 class EtcdKvTest extends OneEtcdNode {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
 

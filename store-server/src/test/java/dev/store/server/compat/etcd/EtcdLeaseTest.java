@@ -25,6 +25,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+/** Tests etcd's Lease service. */
 class EtcdLeaseTest extends OneEtcdNode {
     private LeaseGrantResponse grant(long id, long seconds) {
         return etcd.leases()
@@ -66,7 +67,7 @@ class EtcdLeaseTest extends OneEtcdNode {
 
         assertThat(granted.getTTL()).isEqualTo(1);
         TestCluster.await(
-                "the end of the lease",
+                "the lease expires",
                 () -> etcd.kv().range(rangeOf(key("a")).build()).getCount() == 0);
         assertThat(timeToLive(granted.getID()).getTTL()).isEqualTo(-1);
     }

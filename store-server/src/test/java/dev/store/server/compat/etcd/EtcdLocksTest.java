@@ -33,7 +33,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Locks and elections, with callers at different members. */
+/** Tests etcd's locks and elections, with callers on different members. */
 @Timeout(60)
 class EtcdLocksTest {
     @TempDir
@@ -66,7 +66,8 @@ class EtcdLocksTest {
 
     @Test
     void aLineBeginsAtARevisionThatTheLibraryCanLookBefore() {
-        // Its waiters ask for keys made at their own revision - 1 or before, where 0 would mean no bound.
+        // Waiters of etcd's client library read the keys created up to their own revision - 1, where 0 would mean no
+        // bound.
         assertThat(here.elections()
                         .campaign(campaign(lease(), "one"))
                         .getLeader()
@@ -94,7 +95,7 @@ class EtcdLocksTest {
 
     private void awaitInLine(long count) {
         TestCluster.await(
-                count + " in line",
+                count + " keys in the queue",
                 () -> here.kv().range(rangeOf(name + "/", name + "0").build()).getCount() == count);
     }
 

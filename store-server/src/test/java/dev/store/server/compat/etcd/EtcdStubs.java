@@ -18,7 +18,7 @@ import dev.store.server.compat.etcd.v3.WatchGrpc;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
 
-/** The generated stubs of etcd's services over one connection, and requests as tests need them. */
+/** The generated stubs of etcd's services on one connection, with helpers that build requests. */
 record EtcdStubs(ManagedChannel channel) {
     private static final Duration CALL = Duration.ofSeconds(20);
 

@@ -18,6 +18,7 @@ import dev.store.server.compat.etcd.v3.TxnResponse;
 import io.grpc.Status.Code;
 import org.junit.jupiter.api.Test;
 
+/** Tests transactions through etcd's KV service. */
 class EtcdTxnTest extends OneEtcdNode {
     @Test
     void theBranchThatTheComparesChooseIsApplied() {

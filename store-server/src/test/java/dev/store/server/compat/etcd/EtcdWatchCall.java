@@ -19,7 +19,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One watch stream with what came out of it. */
+/** A test client for one etcd watch stream, which collects the responses. */
 final class EtcdWatchCall implements StreamObserver<WatchResponse>, AutoCloseable {
     private final LinkedBlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -34,7 +34,7 @@ final class EtcdWatchCall implements StreamObserver<WatchResponse>, AutoCloseabl
         requests = stub.watch(this);
     }
 
-    /** Creates a watch and takes the answer. */
+    /** Creates a watch and returns the first response. */
     WatchResponse create(WatchCreateRequest.Builder create) throws InterruptedException {
         requests.onNext(WatchRequest.newBuilder().setCreateRequest(create).build());
         return next();
@@ -68,7 +68,7 @@ final class EtcdWatchCall implements StreamObserver<WatchResponse>, AutoCloseabl
         return Objects.requireNonNull(response);
     }
 
-    /** The next event, in whichever response. */
+    /** The next event, regardless of which response carries it. */
     Event nextEvent() throws InterruptedException {
         while (events.isEmpty()) {
             events.addAll(next().getEventsList());
@@ -76,7 +76,7 @@ final class EtcdWatchCall implements StreamObserver<WatchResponse>, AutoCloseabl
         return events.remove();
     }
 
-    /** Ends when the server ends the stream. */
+    /** Completes when the server closes the stream. */
     CompletableFuture<Void> ended() {
         return ended;
     }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/** Tests etcd's Watch service. */
 class EtcdWatchTest extends OneEtcdNode {
     private EtcdWatchCall watch;
 

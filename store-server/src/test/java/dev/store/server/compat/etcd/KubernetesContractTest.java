@@ -26,7 +26,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The calls that the storage of Kubernetes' API server makes (apiserver's storage/etcd3), in the shapes that it makes. */
+/**
+ * Tests the calls that the storage layer of the Kubernetes API server makes (apiserver's storage/etcd3), in the same
+ * form.
+ */
 class KubernetesContractTest extends OneEtcdNode {
     private TxnResponse create(String key, String value, long lease) {
         return etcd.kv()

@@ -28,6 +28,7 @@ import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+/** Tests ranges that exceed one page, and {@code RangeStream}. */
 class LargeRangeTest extends OneEtcdNode {
     private static final int PAGE_BYTES = 3_500;
     private static final int MAX_BYTES = 8_000;

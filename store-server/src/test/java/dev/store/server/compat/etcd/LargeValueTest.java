@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Values between Store's own limit and etcd's request limit, written through a follower. */
+/** Tests values whose size is between Store's own limit and etcd's request limit, written through a follower. */
 class LargeValueTest {
     @RegisterExtension
     static final SharedCluster SHARED = SharedCluster.of(3);

@@ -27,7 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A small request that would have every member hold more than it may: a transaction that keeps many large values. */
+/**
+ * Tests a small request that would exceed the write limit on every member: a transaction that keeps many large values.
+ */
 @Timeout(120)
 class LargeWriteTest {
     private static final int KEYS = Limits.WRITE_BYTES / 3 / Limits.VALUE_BYTES + 1;
@@ -54,8 +56,8 @@ class LargeWriteTest {
                         TxnOp.newBuilder().setPut(Put.newBuilder().setKey(key).setKeepValue(true)));
             }
 
-            // The bounds hold from the entry on that names them, a second after the start.
-            TestCluster.await("the bounds of a write", () -> refusal(etcd, keep.build()) != null);
+            // The limit applies from the log entry that raises the feature level, about a second after the start.
+            TestCluster.await("the write limit applies", () -> refusal(etcd, keep.build()) != null);
             StatusRuntimeException refused = refusal(etcd, keep.build());
             assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
             assertThat(refused.getStatus().getDescription())

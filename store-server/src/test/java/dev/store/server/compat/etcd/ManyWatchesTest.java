@@ -9,7 +9,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** etcd's Go client puts all its watches on one stream. */
+/** Tests thousands of watches on one stream, which is how etcd's Go client sends them. */
 class ManyWatchesTest extends OneEtcdNode {
     private static final int WATCHES = 5_000;
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the scheme of member URLs with and without TLS. */
 @Timeout(120)
 class MemberUrlsTest {
     private static final List<String> HTTPS_MEMBER = List.of("https://n4@127.0.0.1:7431?client=127.0.0.1:7430");

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests that a serializable read works without a quorum, even before the first write. */
 @Tag("full")
 @Timeout(120)
 class NoQuorumReadTest {

@@ -4,7 +4,7 @@ import dev.store.server.testing.OneNode;
 import dev.store.server.testing.TestCluster.Node;
 import org.junit.jupiter.api.BeforeEach;
 
-/** One node over the wire; each test has keys of its own, below {@link #name}. */
+/** The base class of tests that call one node through etcd's API. Each test has its own keys, below {@link #name}. */
 abstract class OneEtcdNode extends OneNode {
     Node node;
     EtcdStubs etcd;
@@ -22,7 +22,7 @@ abstract class OneEtcdNode extends OneNode {
         return name + "/" + last;
     }
 
-    /** Where the keys of this test end. */
+    /** The range end that covers all keys of this test. */
     final String end() {
         return name + "0";
     }

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+/** Tests the retries of membership changes. */
 class PatientChangesTest {
     private static final MembershipChange REMOVAL =
             MembershipChange.newBuilder().setRemove("n4").build();

@@ -7,7 +7,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
-/** What a call is refused with: clients of etcd compare both. */
+/** Asserts the status code and the text of an error, because etcd's clients compare both. */
 final class Refusal {
     private Refusal() {}
 

@@ -7,6 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/** Tests the revisions of progress notifications on a stream with several watches. */
 class StreamProgressTest {
     private final StreamProgress progress = new StreamProgress();
 

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Eureka's paths ask for the rights that the calls behind them need. */
+/** Tests that each Eureka route requires the same permissions as the calls behind it. */
 class EurekaRightsTest extends OneNode {
     private static final List<String> REQUESTS = List.of(
             "/eureka/apps:GET",

@@ -32,7 +32,7 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Eureka's rules for identity, status and stored fields, and what other interfaces see of them. */
+/** Tests Eureka's rules for identity, status and stored fields, and what other interfaces see of them. */
 class EurekaRulesTest extends OneNode {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpClient CLIENT =
@@ -204,7 +204,11 @@ class EurekaRulesTest extends OneNode {
                 .register(RegisterRequest.newBuilder().setInstance(instance).build());
     }
 
-    /** @param fields JSON with single quotes, which replaces the fields of a minimal registration */
+    /**
+     * Registers an instance.
+     *
+     * @param fields JSON with single quotes, which replaces the fields of a minimal registration
+     */
     private void register(String fields) throws Exception {
         ObjectNode form = JSON.createObjectNode()
                 .put("instanceId", "i")

@@ -25,7 +25,7 @@ import java.util.Locale;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Applications by Eureka's REST interface. */
+/** Tests applications through Eureka's REST API. */
 class EurekaTest extends OneNode {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -148,7 +148,7 @@ class EurekaTest extends OneNode {
                                 .addPorts(Port.newBuilder().setNumber(81)))
                         .build());
 
-        TestCluster.await("the change", () -> get("apps/delta").toString().contains("\"" + app + "\""));
+        TestCluster.await("the delta has the application", () -> get("apps/delta").toString().contains("\"" + app + "\""));
         JsonNode all = get("apps/").path("applications");
         assertThat(all.toString()).contains("\"n:i\"", "{\"$\":81,\"@enabled\":\"true\"}");
         assertThat(all.path("apps__hashcode").asText())

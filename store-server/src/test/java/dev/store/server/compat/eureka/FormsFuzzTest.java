@@ -9,7 +9,7 @@ import dev.store.server.testing.Fuzz;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Whatever callers of Eureka's interface send is taken, or refused with a line that says why. */
+/** Fuzzes Eureka registrations. Any input must be accepted, or rejected with a line that says why. */
 class FormsFuzzTest {
     private static final String JSON = """
             {"instance":{"instanceId":"i","hostName":"h","app":"A","ipAddr":"10.0.0.1","status":"UP",

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The delta of a registry in memory, whose background thread never runs. */
+/** Tests the delta of an in-memory registry, whose background thread never runs. */
 class RecentChangesTest {
     private final NavigableMap<String, KnownService> services = new TreeMap<>();
     private final AtomicLong nanos = new AtomicLong();

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which documents an application gets, and with which values. The differential tests confirm these results on the real server. */
+/**
+ * Tests which documents an application gets, and with which values. The differential tests confirm these results on the
+ * real server.
+ */
 class ConfigLoaderTest {
     private static List<Document> load(String name, String content, String profiles) {
         return new FakeEntries(Map.of(name, content)).load(profiles, CloudPlatform.NONE);

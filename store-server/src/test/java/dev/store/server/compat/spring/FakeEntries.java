@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Entries in memory, by name. Their type follows from the extension. */
+/** Configuration entries in memory, by name. Their type follows from the extension. */
 record FakeEntries(Map<String, String> files) implements Entries {
     /** Loads the application {@code app}. */
     List<Document> load(String profiles, CloudPlatform platform) {

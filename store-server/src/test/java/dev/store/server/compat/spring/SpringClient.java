@@ -17,7 +17,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 
-/** Publishes entries, and asks for them as Spring's clients do. */
+/** A test client that publishes entries, and requests them as Spring's clients do. */
 final class SpringClient {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -38,7 +38,7 @@ final class SpringClient {
             }
         }
 
-        /** The entries that the answer comes from, the most important first. */
+        /** The names of the response's property sources, by falling precedence. */
         String sources() {
             StringBuilder names = new StringBuilder();
             json().path("propertySources")
@@ -48,7 +48,7 @@ final class SpringClient {
         }
     }
 
-    /** Asks for a path; headers are given as names and values in turn. */
+    /** Sends a GET request. Headers are given as alternating names and values. */
     Answer get(String path, String... headers) {
         HttpRequest.Builder request = HttpRequest.newBuilder(
                 URI.create("http://127.0.0.1:" + node.server().clientPort() + "/spring/" + path));

@@ -13,7 +13,7 @@ import dev.store.server.testing.OneNode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What clients of Spring Cloud Config are told of entries. */
+/** Tests the responses of the Spring Cloud Config adapter. */
 class SpringConfigTest extends OneNode {
     private final SpringClient spring = new SpringClient(node());
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Any file or path is served or refused quickly, and never causes an internal error. */
+/** Fuzzes Spring's files and paths. Any input must be served or rejected quickly, and never cause an internal error. */
 class SpringFilesFuzzTest {
     @Test
     void yamlIsServedOrRefused() {

@@ -17,7 +17,7 @@ import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Who gets configuration over Spring Cloud Config's interface: whoever may read its entries. */
+/** Tests that the Spring Cloud Config adapter serves an entry only to callers that may read it. */
 class SpringRightsTest extends OneNode {
     private static final String PASSWORD = "correct horse";
 
@@ -41,7 +41,7 @@ class SpringRightsTest extends OneNode {
 
     @Test
     void whoMayReadTheEntriesGetsThemByPasswordOrToken() {
-        // Whatever is said by who is nobody counts for nothing as long as nobody is held against rights.
+        // Invalid credentials are ignored while access control is off.
         assertThat(spring.get("payments/default", "Authorization", basic("nobody", "wrong"))
                         .status())
                 .isEqualTo(200);
@@ -84,7 +84,7 @@ class SpringRightsTest extends OneNode {
         var unusedToo =
                 access.changeUser(payments().setPassword("another horse").build());
         assertThat(status("Authorization", basic("payments", "another horse"))).isEqualTo(200);
-        // A login may be remembered for some seconds, but it counts no more.
+        // A login is cached for a few seconds, but the old password must fail at once.
         assertThat(status("Authorization", right)).isEqualTo(401);
     }
 

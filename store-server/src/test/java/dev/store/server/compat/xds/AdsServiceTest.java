@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The protocol of clients, good and bad ones. */
+/** Tests the ADS protocol with well-behaved and misbehaving clients. */
 class AdsServiceTest extends OneNode {
     private long register(String service, String id) {
         return node().discovery()
@@ -91,7 +91,7 @@ class AdsServiceTest extends OneNode {
         register("c", "2");
         DiscoveryResponse second = client.next();
 
-        // The client had not seen the second answer yet: this must not make it lose "c".
+        // The client has not seen the second response yet. This stale request must not unsubscribe it from "c".
         client.send(ScriptedClient.acknowledge(first));
         register("c", "3");
 

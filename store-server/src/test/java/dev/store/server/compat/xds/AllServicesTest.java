@@ -24,7 +24,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A proxy that is led to all services. It answers as Envoy does: it asks for the endpoints of each cluster that it is sent. */
+/**
+ * Tests a proxy that gets routes to all services. The scripted client behaves like Envoy: it subscribes to the
+ * endpoints of each cluster that it gets.
+ */
 class AllServicesTest extends OneNode {
     private ScriptedClient<DeltaDiscoveryRequest, DeltaDiscoveryResponse> envoy;
 
@@ -78,7 +81,7 @@ class AllServicesTest extends OneNode {
                 .build());
     }
 
-    /** Takes the next answer over, and says of what kind it is. */
+    /** Receives the next response, checks its resource type, and acknowledges it. */
     private DeltaDiscoveryResponse next(ResourceKind expected) throws InterruptedException {
         return takeOver(envoy.next(), expected);
     }
@@ -125,7 +128,8 @@ class AllServicesTest extends OneNode {
         envoy.send(
                 ask(ResourceKind.ROUTES).addResourceNamesSubscribe("outbound").build());
 
-        // The listener first: answers that are due together come in the order of their kinds, not of the requests.
+        // Responses that are due at the same time come in the order of their resource types, not in that of the
+        // requests.
         DeltaDiscoveryResponse clusters = envoy.next();
         next(ResourceKind.LISTENER);
         assertThat(names(takeOver(clusters, ResourceKind.CLUSTER))).contains("front");
@@ -176,7 +180,7 @@ class AllServicesTest extends OneNode {
         assertThat(envoy.hasAnswer()).isFalse();
     }
 
-    /** Has the proxy know all, and then a service with two versions that no other test knows. */
+    /** Brings the proxy up to date, and then adds a service with two versions that no other test uses. */
     private void ownService() throws InterruptedException {
         assertThat(clustersAndRoutes()).doesNotContain(name());
         register(name(), "1");

@@ -22,11 +22,11 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** An application that answers with its own name, registered as an instance of a service. */
+/** A gRPC test server that responds with its own name, and is registered as an instance of a service. */
 final class Backend implements AutoCloseable {
     private static final MethodDescriptor<StringValue, StringValue> WHO = method("Who");
 
-    /** Is never answered. */
+    /** A method that never responds. */
     private static final MethodDescriptor<StringValue, StringValue> NEVER = method("Never");
 
     private final Node member;
@@ -55,7 +55,11 @@ final class Backend implements AutoCloseable {
                 NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
     }
 
-    /** @param listening where and how it listens */
+    /**
+     * Starts the server and registers it.
+     *
+     * @param listening the builder with the server's address and credentials
+     */
     static Backend start(Node member, Instance.Builder instance, ServerBuilder<?> listening) throws IOException {
         Server server = listening
                 .addService(ServerServiceDefinition.builder("test.Names")
@@ -80,7 +84,7 @@ final class Backend implements AutoCloseable {
         return new Backend(member, ref, server);
     }
 
-    /** Name of the instance that answers. */
+    /** Makes a call, and returns the name of the instance that responded. */
     static String call(Channel channel) {
         return ClientCalls.blockingUnaryCall(
                         channel,
@@ -90,7 +94,7 @@ final class Backend implements AutoCloseable {
                 .getValue();
     }
 
-    /** Begins a call that goes on until it is canceled. */
+    /** Starts a call that stays open until it is cancelled. */
     static Future<StringValue> hang(Channel channel) {
         return ClientCalls.futureUnaryCall(
                 channel.newCall(NEVER, io.grpc.CallOptions.DEFAULT), StringValue.getDefaultInstance());

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Clients that do not do their part: each gets a clear answer or its end, keeps little in memory, and is not felt by others. */
+/**
+ * Tests misbehaving xDS clients. Each must get a clear error or lose its stream, use little memory, and not affect
+ * other clients.
+ */
 class BadClientsTest {
     private static final int MOST = 2 * Limits.XDS_RESOURCES + 1_000;
 
@@ -30,7 +33,7 @@ class BadClientsTest {
         other = plane.connect(good, "a");
     }
 
-    /** Whatever a bad client did, the good one knows the newest state, and was told of each change once. */
+    /** Whatever the bad client did, the good client has the newest state, and got each change exactly once. */
     @AfterEach
     void theGoodOneHasNoticedNothing() {
         int before = good.answers.size();

@@ -14,7 +14,7 @@ import dev.store.server.testing.OneNode;
 import dev.store.server.testing.TestRights;
 import org.junit.jupiter.api.Test;
 
-/** Rights change while a client is connected, and its services do not. */
+/** Tests a change of permissions while a client is connected and its services stay the same. */
 class ChangedRightsTest extends OneNode {
     private static int places(DiscoveryResponse answer) {
         return ScriptedClient.as(ClusterLoadAssignment.class, answer.getResources(0))

@@ -15,7 +15,7 @@ import dev.store.server.testing.OneNode;
 import dev.store.server.testing.TestRights;
 import org.junit.jupiter.api.Test;
 
-/** A dump of an xDS client names only services that the caller may read, also in its cursor. */
+/** Tests that a dump of an xDS client names only services that the caller may read, also in its cursor. */
 class DumpPermissionsTest extends OneNode {
     @Test
     void theCursorNamesNoHiddenService() throws Exception {

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Applications with grpc-java that show each other certificates because a traffic policy says so. */
+/** Tests mutual TLS between grpc-java applications, as a traffic policy requires it. */
 class EncryptedApplicationTest extends OneNode {
     private static final String SERVICE = "vault";
 
@@ -85,7 +85,7 @@ class EncryptedApplicationTest extends OneNode {
         authority.write("shop", "CN=shop", List.of("shop"));
         Path elsewhere = Files.createDirectory(files.resolve("elsewhere"));
         new TestAuthority(elsewhere, "ca").write("shop", "CN=shop", List.of("shop"));
-        // It believes the instance, which does not believe it.
+        // This client trusts the instance's certificate, but the instance does not trust the client's.
         Files.copy(
                 files.resolve("ca.crt"),
                 elsewhere.resolve("ca.crt"),

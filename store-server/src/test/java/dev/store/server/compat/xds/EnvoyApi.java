@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Envoy's API as its makers publish it, beside the part of it that is spoken here. */
+/** Gives tests the descriptors of Envoy's published API, and those of the subset that Store uses. */
 final class EnvoyApi {
     private EnvoyApi() {}
 
@@ -25,7 +25,7 @@ final class EnvoyApi {
                 .forEach(nested -> add(to, nested));
     }
 
-    /** The message of Envoy's that one here is a part of. */
+    /** Envoy's full message for a message of Store's subset. */
     static Descriptor theirs(Descriptor ours) {
         Descriptor outer = ours.getContainingType();
         if (outer != null) {
@@ -41,14 +41,14 @@ final class EnvoyApi {
         }
     }
 
-    /** All messages that are spoken here. */
+    /** All messages of Store's subset. */
     static Collection<Descriptor> ours() {
         Map<String, Descriptor> ours = new TreeMap<>();
         files().forEach(file -> file.getMessageTypes().forEach(message -> add(ours, message)));
         return ours.values();
     }
 
-    /** The files that the messages here were generated from. */
+    /** The proto files of Store's subset. */
     static Collection<FileDescriptor> files() {
         Map<String, FileDescriptor> files = new TreeMap<>();
         try (Stream<Path> classes = Files.list(
@@ -64,7 +64,7 @@ final class EnvoyApi {
                 }
             }
         } catch (IOException | URISyntaxException | ReflectiveOperationException e) {
-            throw new LinkageError("messages of the server", e);
+            throw new LinkageError("cannot load the server's xDS messages", e);
         }
         return files.values();
     }

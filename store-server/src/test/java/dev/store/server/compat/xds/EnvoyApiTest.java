@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The messages here against Envoy's own: each field has its name, number and type there. */
+/** Compares Store's subset of the xDS protos with Envoy's API. Each field must have the same name, number and type. */
 class EnvoyApiTest {
     @Test
     void eachFieldIsEnvoys() {
@@ -25,7 +25,7 @@ class EnvoyApiTest {
                 fields++;
                 FieldDescriptor real = theirs.findFieldByName(field.getName());
                 if (real == null || !shape(real).equals(shape(field))) {
-                    wrong.add(field.getFullName() + ": " + shape(field) + ", and there "
+                    wrong.add(field.getFullName() + ": " + shape(field) + ", but in Envoy "
                             + (real == null ? "nothing" : shape(real)));
                 }
             }

@@ -19,22 +19,22 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * What Envoy demands of its configuration, as its API says it beside each field: it refuses what breaks one of these rules. So do
- * fields that it does not know.
+ * Checks a message against the validation rules that Envoy's API declares for each field. Envoy rejects a resource that
+ * violates one. Unknown fields count as violations too.
  */
 final class EnvoyRules {
     private final List<String> broken = new ArrayList<>();
 
     private EnvoyRules() {}
 
-    /** The rules that a message of Envoy's breaks, and where. */
+    /** The violations in a message of Envoy's API, each with its field path. */
     static List<String> broken(Message message) {
         EnvoyRules rules = new EnvoyRules();
         rules.check(message.getDescriptorForType().getName(), message);
         return rules.broken;
     }
 
-    /** The same for a message as it is made here. */
+    /** The violations in a resource that Store has built. */
     static List<String> broken(Any resource) {
         return broken(theirs(resource));
     }
@@ -66,7 +66,7 @@ final class EnvoyRules {
         Descriptor type = message.getDescriptorForType();
         for (OneofDescriptor choice : type.getRealOneofs()) {
             if (choice.getOptions().getExtension(Validate.required) && !message.hasOneof(choice)) {
-                broken.add(path + "." + choice.getName() + ": one of them is required");
+                broken.add(path + "." + choice.getName() + ": one of its fields is required");
             }
         }
         for (FieldDescriptor field : type.getFields()) {
@@ -99,7 +99,7 @@ final class EnvoyRules {
             boolean required = rules.getMessage().getRequired()
                     || rules.getAny().getRequired()
                     || rules.getDuration().getRequired();
-            // Of a choice it means: if it is chosen.
+            // In a oneof, "required" applies only to the field that is set.
             if (required && field.getRealContainingOneof() == null) {
                 broken.add(path + ": required");
             }
@@ -122,7 +122,7 @@ final class EnvoyRules {
             broken.add(path + ": " + items.size() + " items, and the rule is " + rules);
         }
         if (rules.getUnique() && new HashSet<>(items).size() < items.size()) {
-            broken.add(path + ": twice the same");
+            broken.add(path + ": duplicate items");
         }
     }
 
@@ -143,7 +143,7 @@ final class EnvoyRules {
         }
     }
 
-    /** The value within a wrapper, and numbers that compare. */
+    /** Unwraps a wrapper message, and converts numbers to a comparable type. */
     private static Object plain(Object value) {
         if (value instanceof Duration duration) {
             return (double) Durations.toNanos(duration);
@@ -153,7 +153,7 @@ final class EnvoyRules {
             return plain(wrapper.getField(wrapper.getDescriptorForType().findFieldByNumber(1)));
         }
         if (value instanceof Integer number) {
-            // All of Envoy's are unsigned, or small.
+            // Envoy's 32-bit numbers are all unsigned or small.
             return (double) Integer.toUnsignedLong(number);
         }
         return value instanceof Number number ? (Object) number.doubleValue() : value;
@@ -180,9 +180,9 @@ final class EnvoyRules {
                 Pattern.compile(bound.toString()).matcher(value.toString()).find();
             case "well_known_regex" -> isHeader(value.toString(), String.valueOf(bound));
             case "defined_only" -> !(value instanceof EnumValueDescriptor known) || known.getIndex() >= 0;
-            // These go with others.
+            // These are modifiers of other rules.
             case "required", "strict", "ignore_empty" -> true;
-            default -> throw new IllegalStateException("a rule that is new here: " + rule + " of " + rules);
+            default -> throw new IllegalStateException("unsupported validation rule: " + rule + " in " + rules);
         };
     }
 

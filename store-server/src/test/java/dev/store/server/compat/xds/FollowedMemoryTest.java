@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How many resources clients may follow goes by what one of them takes. */
+/** Tests that a subscription uses no more memory than the estimate on which the subscription limit is based. */
 @Tag("full")
 class FollowedMemoryTest {
     private static final int CLIENTS = 100;
@@ -22,7 +22,7 @@ class FollowedMemoryTest {
 
     private void connect() {
         for (int i = 0; i < CLIENTS; i++) {
-            // Each client brings texts of its own.
+            // Each client sends its own string objects, as it would over the network.
             AnswersTaken<DiscoveryResponse> call = new AnswersTaken<>();
             clients.add(plane.connect(
                     call,

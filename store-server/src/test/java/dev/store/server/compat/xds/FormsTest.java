@@ -27,7 +27,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Resources as they are made of services and policies. */
+/** Tests the xDS resources that are built from services and traffic policies. */
 class FormsTest {
     private static final Viewer GRPC = new Viewer("default", "eu", "a", false, false, false);
     private static final Viewer PROXY = new Viewer("default", "eu", "a", true, false, false);

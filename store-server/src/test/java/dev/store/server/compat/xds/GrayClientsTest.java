@@ -12,7 +12,7 @@ import dev.store.server.compat.xds.v3.RouteConfiguration;
 import dev.store.server.testing.OneNode;
 import org.junit.jupiter.api.Test;
 
-/** Clients share resources, but not across the rule of a gray release. */
+/** Tests that clients share resources only if a canary release gives them the same policy. */
 class GrayClientsTest extends OneNode {
     private static final String ENTRY = "store.traffic/shop";
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** An application with grpc-java that is steered by a member, as its users run it. */
+/** Tests a real grpc-java client that gets its configuration from a member through xDS. */
 class GrpcApplicationTest extends OneNode {
     private static final String SCHEME = "xds-test";
 
@@ -75,10 +75,10 @@ class GrpcApplicationTest extends OneNode {
 
             try (Backend b = Backend.start(node(), instance("payments", "b"))) {
                 Set<String> seen = new HashSet<>();
-                TestCluster.await("calls reach both", () -> seen.add(Backend.call(channel)) && seen.size() == 2);
+                TestCluster.await("calls reach both instances", () -> seen.add(Backend.call(channel)) && seen.size() == 2);
 
                 a.deregister();
-                TestCluster.await("calls reach the other one only", () -> {
+                TestCluster.await("calls reach only the remaining instance", () -> {
                     List<String> next = List.of(Backend.call(channel), Backend.call(channel));
                     return next.equals(List.of("b", "b"));
                 });
@@ -99,7 +99,7 @@ class GrpcApplicationTest extends OneNode {
             assertThatThrownBy(() -> Backend.call(channel))
                     .hasMessageStartingWith("UNAVAILABLE: Cluster max concurrent");
             first.cancel(true);
-            TestCluster.await("the next one gets through", () -> isAnswered(channel));
+            TestCluster.await("the next call succeeds", () -> isAnswered(channel));
             a.deregister();
             channel.shutdownNow();
         }
@@ -134,7 +134,7 @@ class GrpcApplicationTest extends OneNode {
                 .isInstanceOfSatisfying(
                         StatusRuntimeException.class,
                         e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE));
-        // Clients that are not answered wait for 15 s.
+        // A client that gets no response for a resource waits 15 s for it.
         assertThat(System.nanoTime() - start).isLessThan(10_000_000_000L);
         channel.shutdownNow();
     }

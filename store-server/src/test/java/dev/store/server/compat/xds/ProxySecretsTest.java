@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who is handed which certificate, by a member that takes nothing but TLS. */
+/** Tests which proxy gets which certificate through SDS, on a member that requires TLS. */
 @Timeout(60)
 class ProxySecretsTest {
     @TempDir
@@ -65,7 +65,7 @@ class ProxySecretsTest {
         return made;
     }
 
-    /** The member, for who shows a certificate of this name. */
+    /** A channel to the member with a client certificate for this user. */
     private static ManagedChannel as(String user) throws Exception {
         X509Bundle shown = authority.issue("CN=" + user, builder -> builder);
         ManagedChannel connection = NettyChannelBuilder.forTarget(

@@ -32,7 +32,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A scripted proxy that discards every response in which some text occurs, as Envoy discards one with a bad resource. */
+/**
+ * Tests NACK handling. A scripted proxy rejects every response that contains a given string, as Envoy rejects one with
+ * a bad resource.
+ */
 class RejectedUpdatesTest extends OneNode {
     private static final String POISON = "poison";
 
@@ -50,7 +53,7 @@ class RejectedUpdatesTest extends OneNode {
         proxy.leave();
     }
 
-    /** Each test has a namespace of its own. */
+    /** Each test has its own namespace. */
     private String namespace() {
         return "test-" + Integer.toHexString(name().hashCode());
     }

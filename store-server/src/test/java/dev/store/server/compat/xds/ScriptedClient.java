@@ -18,7 +18,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A client that says exactly what a test wants it to say. */
+/** An xDS test client that sends exactly the requests that a test gives it. */
 final class ScriptedClient<Q, A> {
     private static final int PATIENCE_SECONDS = 20;
 
@@ -44,7 +44,7 @@ final class ScriptedClient<Q, A> {
         return Node.newBuilder().setId(id).setUserAgentName("gRPC test").build();
     }
 
-    /** Follows resources, and nothing else of their kind. */
+    /** A request that subscribes to exactly these resources of a type. */
     static DiscoveryRequest ask(ResourceKind kind, String... names) {
         return DiscoveryRequest.newBuilder()
                 .setNode(node("test"))
@@ -53,7 +53,7 @@ final class ScriptedClient<Q, A> {
                 .build();
     }
 
-    /** Says that an answer was taken over. */
+    /** An ACK of a response. */
     static DiscoveryRequest acknowledge(DiscoveryResponse answer, String... names) {
         return DiscoveryRequest.newBuilder()
                 .setTypeUrl(answer.getTypeUrl())
@@ -63,7 +63,7 @@ final class ScriptedClient<Q, A> {
                 .build();
     }
 
-    /** Says that an answer was not taken over. */
+    /** A NACK of a response. */
     static DiscoveryRequest refuse(DiscoveryResponse answer, String reason, String... names) {
         return acknowledge(answer, names).toBuilder()
                 .setVersionInfo("")
@@ -97,16 +97,16 @@ final class ScriptedClient<Q, A> {
     A next() throws InterruptedException {
         A answer = answers.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
         if (answer == null) {
-            throw new AssertionError("no answer; the stream said: " + ends);
+            throw new AssertionError("no response; the stream closed with: " + ends);
         }
         return answer;
     }
 
-    /** How the stream has ended. */
+    /** Waits until the stream closes, and returns its error. */
     Throwable end() throws InterruptedException {
         Throwable end = ends.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
         if (end == null) {
-            throw new AssertionError("the stream has not ended");
+            throw new AssertionError("the stream is still open");
         }
         return end;
     }

@@ -28,7 +28,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A control plane without a member around it: everything happens in the thread of the test, and time is what it says. */
+/**
+ * An in-memory xDS control plane without a member. Everything runs on the test's thread, and the test controls the
+ * clock.
+ */
 final class SmallPlane implements KnownServices, TrafficPolicies, XdsParts.Shown {
     static final String NAMESPACE = "default";
 
@@ -38,7 +41,11 @@ final class SmallPlane implements KnownServices, TrafficPolicies, XdsParts.Shown
     private long revision;
     private long nanos = 1;
 
-    /** @param most how many resources all clients may follow together */
+    /**
+     * Creates the control plane.
+     *
+     * @param most the maximum number of subscriptions of all clients together
+     */
     SmallPlane(long most) {
         Outline outline = new Outline(this, this);
         proxies = new Proxies(outline, Runnable::run, most);
@@ -59,14 +66,14 @@ final class SmallPlane implements KnownServices, TrafficPolicies, XdsParts.Shown
                 () -> nanos);
     }
 
-    /** Connects a client, which says nothing yet. */
+    /** Connects a client that has not sent a request yet. */
     WholeStream connect(AnswersTaken<DiscoveryResponse> call) {
         WholeStream stream = new WholeStream(Caller.anonymous("", AdsService.XDS), call, parts, Runnable::run);
         stream.start();
         return stream;
     }
 
-    /** Connects a client that follows the endpoints of services. */
+    /** Connects a client that subscribes to the endpoints of services. */
     WholeStream connect(AnswersTaken<DiscoveryResponse> call, String... names) {
         WholeStream stream = connect(call);
         stream.onNext(DiscoveryRequest.newBuilder()
@@ -77,7 +84,7 @@ final class SmallPlane implements KnownServices, TrafficPolicies, XdsParts.Shown
         return stream;
     }
 
-    /** Moves the one instance of a service to another port. */
+    /** Moves the only instance of a service to another port. */
     void change(String service, int port) {
         InstanceState instance = InstanceState.newBuilder()
                 .setStatus(HealthStatus.HEALTH_STATUS_PASSING)
@@ -103,7 +110,7 @@ final class SmallPlane implements KnownServices, TrafficPolicies, XdsParts.Shown
         nanos += time.toNanos();
     }
 
-    /** Whether anything is kept for who follows a service. */
+    /** Whether any subscriber of the service is still registered. */
     boolean isFollowed(String service) {
         return proxies.isFollowed(new Place(NAMESPACE, service));
     }

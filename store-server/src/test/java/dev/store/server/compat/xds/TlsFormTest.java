@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who calls and who serves with TLS, by a policy and by what instances offer. */
+/** Tests which clients and servers use TLS, depending on the policy and on the ports of the instances. */
 class TlsFormTest {
     private static final Viewer PLAIN = new Viewer("default", "", "", false, false, false);
     private static final Viewer CERTIFIED = new Viewer("default", "", "", false, false, true);
@@ -50,7 +50,7 @@ class TlsFormTest {
         return Objects.requireNonNull(ResourceName.parse(written, "default"));
     }
 
-    /** The port that a client calls by the resources it is given, and -1 times that if it does so without TLS. */
+    /** The port that a client calls according to its resources; negative if it calls without TLS. */
     private static int called(Subject subject, Viewer viewer) {
         Cluster cluster = ClusterForm.of(name("shop"), subject, viewer);
         assertThat(EnvoyRules.broken(Any.pack(cluster))).as(cluster.toString()).isEmpty();

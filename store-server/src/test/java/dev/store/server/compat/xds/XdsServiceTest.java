@@ -19,6 +19,7 @@ import dev.store.server.testing.TestCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the gRPC service behind {@code store xds}: client listings, dumps and bootstrap files. */
 class XdsServiceTest extends OneNode {
     private XdsGrpc.XdsBlockingStub xds() {
         return XdsGrpc.newBlockingStub(node().channel());
@@ -37,15 +38,15 @@ class XdsServiceTest extends OneNode {
         DiscoveryResponse first = client.next();
         client.send(ScriptedClient.refuse(first, "no such policy", "a"));
 
-        TestCluster.await("the refusal is known", () -> refused().size() == 1);
+        TestCluster.await("the NACK is listed", () -> refused().size() == 1);
         assertThat(refused().get(0).getNode()).isEqualTo("test");
         assertThat(refused().get(0).getKinds(0).getRefusal()).isEqualTo("no such policy");
 
         client.send(ScriptedClient.refuse(first, "again", "a", "b"));
         client.send(ScriptedClient.acknowledge(client.next(), "a", "b"));
-        TestCluster.await("nothing is refused", () -> refused().isEmpty());
+        TestCluster.await("no NACK is listed", () -> refused().isEmpty());
         client.leave();
-        TestCluster.await("the client has gone", () -> xds().listClients(ListXdsClientsRequest.getDefaultInstance())
+        TestCluster.await("the client is no longer listed", () -> xds().listClients(ListXdsClientsRequest.getDefaultInstance())
                 .getClientsList()
                 .isEmpty());
     }

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** The gateway asks for the rights that the methods behind its paths need. */
+/** Tests that each path of the JSON gateway requires the same permissions as the gRPC method behind it. */
 class GatewayRightsTest extends OneNode {
     private final WhoMayCall table = new WhoMayCall();
     private final RawHttp http = new RawHttp(node());

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/** Tests that the JSON gateway still serves every released path. */
 class ReleasedRoutesTest {
     @Test
     void everyReleasedPathOfTheJsonGatewayIsStillServed() {
