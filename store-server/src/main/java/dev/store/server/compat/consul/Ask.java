@@ -34,8 +34,7 @@ record Ask(
         String from,
         Channel store,
         Backend backend,
-        LocalMember member,
-        SessionMonitor monitor) {
+        LocalMember member) {
     private static final Duration CALL_LIMIT = Duration.ofSeconds(10);
 
     /** The requested namespace. Empty means the default namespace, in both Store and Consul. */

@@ -1,5 +1,6 @@
 package dev.store.server.compat.consul;
 
+import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 
@@ -49,5 +50,10 @@ final class ConsulException extends RuntimeException {
             case INTERNAL -> new ConsulException(500, "internal error; see the member's log for details");
             default -> new ConsulException(500, text);
         };
+    }
+
+    /** Whether a call has failed with this Store error code. */
+    static boolean hasCode(Throwable failure, ErrorCode code) {
+        return GrpcErrors.fromGrpc(GrpcErrors.unwrap(failure)).code() == code;
     }
 }

@@ -5,6 +5,8 @@ import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.KnownServices;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** The server module that serves Consul's HTTP API. */
 public final class ConsulModule implements ServerModule {
@@ -23,6 +25,22 @@ public final class ConsulModule implements ServerModule {
                 .add((routes, store) -> routes.addBelow(
                         "/v1/",
                         ConsulKeys.INTERFACE,
-                        new ConsulService(new Backend(store, core, services), member, monitor, ConsulRoutes.all())));
+                        new ConsulService(
+                                new Backend(store, core, services), member, monitor, routes(monitor::examine))));
+    }
+
+    /**
+     * Builds the table of all routes.
+     *
+     * @param examineSessions invalidates the sessions of a namespace whose checks have failed
+     */
+    static ConsulRoutes routes(Function<String, CompletableFuture<Void>> examineSessions) {
+        ConsulRoutes routes = new ConsulRoutes();
+        new KeyRoutes().add(routes);
+        new SessionRoutes(examineSessions).add(routes);
+        new StatusRoutes().add(routes);
+        new CatalogRoutes().add(routes);
+        new AgentRoutes().add(routes);
+        return routes;
     }
 }

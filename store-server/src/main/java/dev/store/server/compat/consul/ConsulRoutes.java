@@ -29,16 +29,6 @@ final class ConsulRoutes {
 
     private final Map<String, Route> routes = new HashMap<>();
 
-    static ConsulRoutes all() {
-        ConsulRoutes routes = new ConsulRoutes();
-        new KeyRoutes().add(routes);
-        new SessionRoutes().add(routes);
-        new StatusRoutes().add(routes);
-        new CatalogRoutes().add(routes);
-        new AgentRoutes().add(routes);
-        return routes;
-    }
-
     ConsulRoutes get(String path, Handler handler) {
         return add(path, EnumSet.of(HttpMethod.GET), handler);
     }

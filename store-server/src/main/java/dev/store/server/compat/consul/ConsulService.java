@@ -112,8 +112,7 @@ final class ConsulService implements WholeAnswers {
                     store.from(context),
                     channel(context, params, calls),
                     backend,
-                    member,
-                    monitor);
+                    member);
             answer = dispatch(ask, found.route().handler());
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);

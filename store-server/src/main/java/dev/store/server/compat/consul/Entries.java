@@ -90,7 +90,8 @@ final class Entries {
             }
             if (weight() > MAX_BYTES) {
                 throw new ConsulException(
-                        413, "result: more than " + MAX_BYTES + " bytes (expected: a smaller result; use a longer prefix)");
+                        413,
+                        "result: more than " + MAX_BYTES + " bytes (expected: a smaller result; use a longer prefix)");
             }
             return page(
                     ask,

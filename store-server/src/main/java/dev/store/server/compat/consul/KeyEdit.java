@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
-import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.KeyValue;
@@ -107,10 +106,9 @@ final class KeyEdit {
                 .thenApply(response -> response.getResult().getSucceeded())
                 // A quota gives no credit for a conditional put that shrinks a value, so the put is tried again without
                 // a condition.
-                .exceptionallyCompose(failure ->
-                        GrpcErrors.fromGrpc(GrpcErrors.unwrap(failure)).code() == ErrorCode.QUOTA_EXCEEDED
-                                ? CompletableFuture.completedFuture(false)
-                                : CompletableFuture.failedFuture(failure))
+                .exceptionallyCompose(failure -> ConsulException.hasCode(failure, ErrorCode.QUOTA_EXCEEDED)
+                        ? CompletableFuture.completedFuture(false)
+                        : CompletableFuture.failedFuture(failure))
                 .thenCompose(done -> done ? CompletableFuture.completedFuture(Done.NOTHING) : attempt(1));
     }
 
@@ -152,7 +150,7 @@ final class KeyEdit {
         return deleteTrees(work.deletedTrees(), stored.states().keySet(), txn)
                 .thenCompose(added -> commit(txn))
                 // A session that was invalidated after the read has no lease. The next attempt reports it as invalid.
-                .exceptionallyCompose(failure -> Renewal.isUnknownLease(failure)
+                .exceptionallyCompose(failure -> ConsulException.hasCode(failure, ErrorCode.LEASE_NOT_FOUND)
                         ? CompletableFuture.completedFuture(TxnResponse.getDefaultInstance())
                         : CompletableFuture.failedFuture(failure))
                 .thenCompose(response -> committed(work, response, number));

@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** Translates a Consul service definition, without its checks, into an instance of the registry. */
 final class Registration {
@@ -26,10 +27,16 @@ final class Registration {
     private static final Set<String> UNSPECIFIED_ADDRESSES = Set.of("0.0.0.0", "::", "[::]");
     private static final Set<String> PROTOCOLS = Set.of("http", "https", "http2", "h2c", "grpc", "grpcs", "tcp");
     private static final List<String> PROTOCOL_TAGS = List.of("grpcs", "grpc", "http2", "https");
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._:@-]{1," + Limits.DISCOVERY_NAME_CHARACTERS + "}");
     private static final int WEIGHT_MAX = 65_535;
     private static final int PORT_MAX = 65_535;
 
     private Registration() {}
+
+    /** Whether the registry accepts this service name. */
+    static boolean isName(String service) {
+        return NAME.matcher(service).matches();
+    }
 
     /** The name of the service; fails if there is none. */
     static String name(JsonNode service, String field) {
@@ -69,7 +76,7 @@ final class Registration {
 
     private static Instance.Builder common(JsonNode service, String nameField, String nodeAddress) {
         String name = name(service, nameField);
-        if (!ServiceReads.isName(name)) {
+        if (!isName(name)) {
             throw ConsulException.badRequest(nameField + ": " + Json.shown(name) + " (expected: 1 to "
                     + Limits.DISCOVERY_NAME_CHARACTERS + " characters of A-Z a-z 0-9 . _ - : @)");
         }

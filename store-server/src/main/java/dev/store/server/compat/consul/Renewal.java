@@ -1,7 +1,6 @@
 package dev.store.server.compat.consul;
 
 import dev.store.api.error.ErrorCode;
-import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.LeaseGrpc;
 import dev.store.api.v1.LeaseKeepAliveRequest;
@@ -71,9 +70,5 @@ final class Renewal implements StreamObserver<LeaseKeepAliveResponse> {
 
     static StoreException unknownLease() {
         return new StoreException(ErrorCode.LEASE_NOT_FOUND, "the session has expired or was destroyed");
-    }
-
-    static boolean isUnknownLease(Throwable failure) {
-        return GrpcErrors.fromGrpc(GrpcErrors.unwrap(failure)).code() == ErrorCode.LEASE_NOT_FOUND;
     }
 }

@@ -1,6 +1,5 @@
 package dev.store.server.compat.consul;
 
-import dev.store.api.Limits;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.Instance;
@@ -24,12 +23,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /** Reads services for the Consul routes, and watches them for blocking queries. */
 final class ServiceReads {
-    /** The service names that the registry accepts. */
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._:@-]{1," + Limits.DISCOVERY_NAME_CHARACTERS + "}");
 
     /**
      * A version that practically no instance has, so that a resolve returns no instances. Any that it does return are
@@ -73,11 +69,6 @@ final class ServiceReads {
                 + instance.getTagsList().stream().mapToInt(String::length).sum();
     }
 
-    /** Whether the registry accepts this service name. */
-    static boolean isName(String service) {
-        return NAME.matcher(service).matches();
-    }
-
     /** Whether a query for a name finds the registered instances of exactly one service. */
     static boolean isSingle(Ask ask, String service) {
         return otherSpellings(ask, service).isEmpty() && !service.equalsIgnoreCase(Backend.MEMBERS);
@@ -97,7 +88,7 @@ final class ServiceReads {
     /** For a {@link Waits.Query}: the instances of the services with this name in any letter case that the caller may read. */
     static CompletableFuture<Found> one(Ask ask, ReadOptions read, String service) {
         return resolve(ask, read, service).thenCompose(found -> {
-            if (!isName(service) || isSingle(ask, service)) {
+            if (!Registration.isName(service) || isSingle(ask, service)) {
                 return CompletableFuture.completedFuture(found);
             }
             return ask.backend().permissions(ask).thenApply(permissions -> {
@@ -126,7 +117,7 @@ final class ServiceReads {
     }
 
     private static CompletableFuture<Found> resolve(Ask ask, ReadOptions read, String service) {
-        if (!NAME.matcher(service).matches()) {
+        if (!Registration.isName(service)) {
             // Consul accepts any name, so an invalid name is treated as a service without instances.
             PermissionChecks.declarePublic(ask.context());
             return CompletableFuture.completedFuture(new Found(List.of(), List.of(), 0, 0));
@@ -214,7 +205,7 @@ final class ServiceReads {
 
     /** Waits for a change of one service, which need not exist. */
     static Waits.Watch changes(Ask ask, String service) {
-        if (!NAME.matcher(service).matches()) {
+        if (!Registration.isName(service)) {
             return (index, changed) -> {};
         }
         return changes(ask, WatchServicesRequest.newBuilder().setService(service));

@@ -53,7 +53,7 @@ final class SessionDestruction {
                         ? revokeLeases()
                         : ask.backend().requireOwn(ask, List.of(id)).thenCompose(own -> revokeWithDelay(keys)))
                 .handle((done, failure) -> {
-                    if (failure != null && !Renewal.isUnknownLease(failure)) {
+                    if (failure != null && !ConsulException.hasCode(failure, ErrorCode.LEASE_NOT_FOUND)) {
                         throw ConsulException.of(failure);
                     }
                     return Answer.bool(true);
@@ -107,8 +107,8 @@ final class SessionDestruction {
     private CompletableFuture<Void> grant(long lease, long ttlMs) {
         return SessionRoutes.grant(ask, lease, ttlMs)
                 .<Void>thenApply(done -> null)
-                .exceptionallyCompose(failure -> code(failure) == ErrorCode.QUOTA_EXCEEDED
-                                || code(failure) == ErrorCode.QUOTA_RATE
+                .exceptionallyCompose(failure -> ConsulException.hasCode(failure, ErrorCode.QUOTA_EXCEEDED)
+                                || ConsulException.hasCode(failure, ErrorCode.QUOTA_RATE)
                         ? ask.backend().grantBeyondQuota(ask, lease, ttlMs).thenApply(done -> null)
                         : CompletableFuture.failedFuture(failure));
     }
@@ -121,7 +121,7 @@ final class SessionDestruction {
         TxnRequest.Builder request = TxnRequest.newBuilder().setNamespace(ask.namespace());
         keys.forEach(key -> request.getTxnBuilder().addThen(KeyWrites.moveDelay(key, lease)));
         return ask.call(KVGrpc.getTxnMethod(), request.build()).exceptionallyCompose(failure -> {
-            if (code(failure) != ErrorCode.QUOTA_RATE || attempt == RATE_TRIES) {
+            if (!ConsulException.hasCode(failure, ErrorCode.QUOTA_RATE) || attempt == RATE_TRIES) {
                 return CompletableFuture.failedFuture(failure);
             }
             long waitMs =
@@ -131,9 +131,5 @@ final class SessionDestruction {
             return CompletableFuture.completedFuture(keys)
                     .thenComposeAsync(again -> move(lease, again, attempt + 1), later);
         });
-    }
-
-    private static ErrorCode code(Throwable failure) {
-        return GrpcErrors.fromGrpc(GrpcErrors.unwrap(failure)).code();
     }
 }

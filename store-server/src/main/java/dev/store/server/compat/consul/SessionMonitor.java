@@ -68,7 +68,13 @@ final class SessionMonitor implements KnownServices.Changes {
         examinedTerm = -1;
     }
 
-    synchronized void markChanged(String namespace) {
+    /** Examines the sessions of a namespace even if its services have not changed. The future never fails. */
+    CompletableFuture<Void> examine(String namespace) {
+        markChanged(namespace);
+        return settle(namespace);
+    }
+
+    private synchronized void markChanged(String namespace) {
         changedAtNanos.put(namespace, System.nanoTime());
     }
 

@@ -31,9 +31,7 @@ record SessionRecord(String name, String node, Duration lockDelay, boolean delet
     private static final long SECONDS_BELOW = 1_000;
 
     /** The session that a request asks for. Clients such as Patroni recognize Consul's errors by status 500 and their text. */
-    static SessionRecord of(Ask ask) {
-        JsonNode body = Json.read(ask.body());
-        ask.requireOwnScope(body);
+    static SessionRecord requested(JsonNode body, String callerHost) {
         String node = name(body, "Node");
         Duration delay = delay(Json.field(body, "LockDelay"));
         String behavior = Json.text(body, "Behavior");
@@ -43,7 +41,7 @@ record SessionRecord(String name, String node, Duration lockDelay, boolean delet
         }
         return new SessionRecord(
                 name(body, "Name"),
-                node.isEmpty() ? ask.from() : node,
+                node.isEmpty() ? callerHost : node,
                 delay,
                 behavior.equals("delete"),
                 ttl(Json.text(body, "TTL")),

@@ -1,5 +1,6 @@
 package dev.store.server.compat.consul;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.KVGrpc;
@@ -15,6 +16,7 @@ import dev.store.server.core.http.PermissionChecks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -23,9 +25,14 @@ import java.util.function.Predicate;
 final class SessionRoutes {
 
     private final Indexes indexes = new Indexes();
+    private final Function<String, CompletableFuture<Void>> examineSessions;
+
+    SessionRoutes(Function<String, CompletableFuture<Void>> examineSessions) {
+        this.examineSessions = examineSessions;
+    }
 
     void add(ConsulRoutes routes) {
-        routes.put("session/create", SessionRoutes::create)
+        routes.put("session/create", this::create)
                 .put("session/renew/", this::renew)
                 .put("session/destroy/", SessionDestruction::answer)
                 .get("session/list", ask -> list(ask, OwnKeys.SESSIONS, true, session -> true))
@@ -37,16 +44,17 @@ final class SessionRoutes {
                 });
     }
 
-    private static CompletableFuture<Answer> create(Ask ask) {
-        return verified(ask, SessionRecord.of(ask))
+    private CompletableFuture<Answer> create(Ask ask) {
+        JsonNode body = Json.read(ask.body());
+        ask.requireOwnScope(body);
+        return verified(ask, SessionRecord.requested(body, ask.from()))
                 .thenCompose(session -> create(ask, session).thenCompose(created -> {
                     if (!session.checks().isWatched()) {
                         return created.now();
                     }
                     // A check may have failed since it was read.
-                    String namespace = Backend.namespace(ask);
-                    ask.monitor().markChanged(namespace);
-                    return ask.onEventLoop(ask.monitor().settle(namespace)).thenApply(settled -> created);
+                    return ask.onEventLoop(examineSessions.apply(Backend.namespace(ask)))
+                            .thenApply(settled -> created);
                 }));
     }
 

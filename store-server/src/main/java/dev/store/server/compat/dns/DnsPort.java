@@ -73,8 +73,7 @@ final class DnsPort implements AutoCloseable {
     private static Channel bound(Endpoint listen, ChannelFuture binding) throws IOException {
         ChannelFuture bound = binding.awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new IOException(
-                    "cannot listen on the DNS address " + listen + ": " + bound.cause(), bound.cause());
+            throw new IOException("cannot listen on the DNS address " + listen + ": " + bound.cause(), bound.cause());
         }
         return bound.channel();
     }

@@ -73,7 +73,10 @@ final class EtcdElections implements BindableService {
                                 .build(),
                         "election: session expired")
                 .start(entered -> entered.enter(
-                                caller, Line.prefix(request.getName()), request.getLease(), request.getValue())
+                                caller,
+                                KeySelection.queuePrefix(request.getName()),
+                                request.getLease(),
+                                request.getValue())
                         .thenCompose(place -> shown(caller, place, request.getValue())));
     }
 
@@ -117,7 +120,7 @@ final class EtcdElections implements BindableService {
 
     private CompletableFuture<LeaderResponse> leader(Caller caller, LeaderRequest request) {
         return parts.reads().large(ReadOptions.getDefaultInstance(), view -> {
-            KeyValue first = first(view, Line.prefix(request.getName()));
+            KeyValue first = first(view, KeySelection.queuePrefix(request.getName()));
             if (first == null) {
                 throw EtcdErrors.plain("election: no leader");
             }
@@ -145,7 +148,7 @@ final class EtcdElections implements BindableService {
 
     private void observe(Caller caller, LeaderRequest request, ServerCallStreamObserver<LeaderResponse> call) {
         quotas.countCallAsWatch(caller.namespace());
-        ObserveCall observer = new ObserveCall(parts, call, Line.prefix(request.getName()));
+        ObserveCall observer = new ObserveCall(parts, call, KeySelection.queuePrefix(request.getName()));
         observers.add(observer);
         var unused = observer.ended().thenRun(() -> observers.remove(observer));
         observer.start();

@@ -1,7 +1,6 @@
 package dev.store.server.compat.etcd;
 
 import dev.store.api.Limits;
-import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.v1.Command;
@@ -150,7 +149,7 @@ final class EtcdLeases implements BindableService {
         }
         // The TTL came from the leader, but the keys come from this member, so it must have applied the same revision.
         // The limit on keys per lease bounds the response.
-        return parts.reads().large(atLeast(reply.getRevision()), view -> {
+        return parts.reads().large(EtcdParts.atLeast(reply.getRevision()), view -> {
             String method = LeaseGrpc.getLeaseTimeToLiveMethod().getFullMethodName();
             guard.requireReadableKeys(caller, method, parts.replica().lease(request.getID()).stream());
             return response.addAllKeys(ShownLeases.to(caller, parts.replica()).keys(request.getID()))
@@ -178,14 +177,6 @@ final class EtcdLeases implements BindableService {
                             LeaseStatus.newBuilder().setID(shown.lease().id())));
             return response.build();
         });
-    }
-
-    /** Options for a local read that waits until this member has applied a revision. */
-    static ReadOptions atLeast(long revision) {
-        return ReadOptions.newBuilder()
-                .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-                .setAtLeastRevision(revision)
-                .build();
     }
 
     private CompletableFuture<CommandResult> propose(Command.Builder command) {

@@ -45,8 +45,8 @@ final class EtcdLocks implements BindableService {
                                 .setKey(place.key())
                                 .build(),
                         "mutex: session is expired")
-                .start(entered ->
-                        entered.enter(caller, Line.prefix(request.getName()), request.getLease(), ByteString.EMPTY));
+                .start(entered -> entered.enter(
+                        caller, KeySelection.queuePrefix(request.getName()), request.getLease(), ByteString.EMPTY));
     }
 
     private CompletableFuture<UnlockResponse> unlock(Caller caller, UnlockRequest request) {

@@ -70,8 +70,7 @@ public final class EtcdModule implements ServerModule {
         EtcdCluster cluster = new EtcdCluster(
                 parts, core.threads().timer(), core.settings().tls().mode());
         ports.grpc().add(cluster.bindService(), MemberUrls.interceptor(), translator);
-        ports.http()
-                .add(new EtcdJson(VERSION, CLUSTER_VERSION));
+        ports.http().add(new EtcdJson(VERSION, CLUSTER_VERSION));
     }
 
     /** Adds metrics under etcd's names, for existing dashboards and alerts. */

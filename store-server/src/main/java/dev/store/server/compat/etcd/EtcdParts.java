@@ -1,5 +1,7 @@
 package dev.store.server.compat.etcd;
 
+import dev.store.api.v1.ReadConsistency;
+import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Replica;
 import dev.store.server.core.grpc.Reads;
 import java.util.concurrent.Executor;
@@ -10,4 +12,12 @@ import java.util.concurrent.Executor;
  * @param executor runs the short tasks of streams and of waiting calls
  */
 record EtcdParts(
-        Replica replica, Reads reads, EtcdHeaders headers, Origin origin, UpgradeGate upgrade, Executor executor) {}
+        Replica replica, Reads reads, EtcdHeaders headers, Origin origin, UpgradeGate upgrade, Executor executor) {
+    /** Options for a local read that waits until this member has applied a revision. */
+    static ReadOptions atLeast(long revision) {
+        return ReadOptions.newBuilder()
+                .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+                .setAtLeastRevision(revision)
+                .build();
+    }
+}

@@ -70,12 +70,12 @@ final class EtcdRules {
 
     /** Joining the queue of a lock or election needs write permission on the prefix of its name. */
     static <Q> Rule<Q> stand(Function<Q, ByteString> name) {
-        return Rule.write(KEYS, request -> NameSpan.prefix(Line.prefix(name.apply(request))));
+        return Rule.write(KEYS, request -> NameSpan.prefix(KeySelection.queuePrefix(name.apply(request))));
     }
 
     /** Reading the leader of an election needs read permission on the prefix of its name. */
     static <Q> Rule<Q> look(Function<Q, ByteString> name) {
-        return Rule.read(KEYS, request -> NameSpan.prefix(Line.prefix(name.apply(request))));
+        return Rule.read(KEYS, request -> NameSpan.prefix(KeySelection.queuePrefix(name.apply(request))));
     }
 
     /** Write permission on one key. */

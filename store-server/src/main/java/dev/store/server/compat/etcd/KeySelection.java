@@ -66,4 +66,9 @@ final class KeySelection {
     static boolean isEmpty(ByteString key, ByteString rangeEnd) {
         return !rangeEnd.isEmpty() && !rangeEnd.equals(ZERO) && ORDER.compare(key, rangeEnd) >= 0;
     }
+
+    /** The prefix of the keys in the wait queue of a lock or election. */
+    static ByteString queuePrefix(ByteString name) {
+        return name.concat(ByteString.copyFromUtf8("/"));
+    }
 }

@@ -76,10 +76,6 @@ final class Line {
         return parts;
     }
 
-    static ByteString prefix(ByteString name) {
-        return name.concat(ByteString.copyFromUtf8("/"));
-    }
-
     /**
      * Joins a queue by creating the lease's key, or finds the key if it exists. For lease 0, a new lease is granted.
      */
@@ -142,7 +138,7 @@ final class Line {
 
     /** Finds the key ahead of a position, once this member has applied a revision. */
     CompletableFuture<Sight> look(Place place, long atLeastRevision) {
-        return parts.reads().large(EtcdLeases.atLeast(atLeastRevision), view -> sight(view, place));
+        return parts.reads().large(EtcdParts.atLeast(atLeastRevision), view -> sight(view, place));
     }
 
     private static Sight sight(KeyspaceView view, Place place) {

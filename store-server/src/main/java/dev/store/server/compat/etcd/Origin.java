@@ -63,7 +63,7 @@ final class Origin {
                         .put(KEY, Empty.getDefaultInstance())
                         .build())
                 .thenApply(Replies::successful)
-                .thenCompose(result -> reads.fresh(EtcdLeases.atLeast(result.getRevision())))
+                .thenCompose(result -> reads.fresh(EtcdParts.atLeast(result.getRevision())))
                 .thenAccept(revision -> {});
     }
 }

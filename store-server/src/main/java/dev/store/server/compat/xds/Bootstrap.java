@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.util.Durations;
 import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.XdsBootstrapRequest;
 import dev.store.api.v1.XdsClientType;
@@ -50,11 +52,11 @@ final class Bootstrap {
         this.request = request;
         this.namespace = namespace;
         if (request.getNode().isEmpty() || request.getNode().length() > Limits.DISCOVERY_NAME_CHARACTERS) {
-            throw XdsService.invalid(
+            throw invalid(
                     "node", "\"\"", "the client's node id, 1 to " + Limits.DISCOVERY_NAME_CHARACTERS + " characters");
         }
         if (request.getServicesCount() > SERVICES) {
-            throw XdsService.invalid("services", request.getServicesCount() + "", "at most " + SERVICES);
+            throw invalid("services", request.getServicesCount() + "", "at most " + SERVICES);
         }
         own();
         var unused = Instance.calling(
@@ -77,25 +79,25 @@ final class Bootstrap {
                 !request.getAppCertFile().isEmpty() || !request.getAppCaFile().isEmpty();
         if (request.getType() == XdsClientType.XDS_CLIENT_TYPE_ENVOY
                 && (files || !request.getServes().isEmpty())) {
-            throw XdsService.invalid(
+            throw invalid(
                     files ? "app_cert_file" : "serves",
                     "for Envoy",
                     "for gRPC only; proxies get their certificates from the members, see tls.proxy-certificates");
         }
         if (request.getAppCertFile().isEmpty() != request.getAppCaFile().isEmpty()) {
-            throw XdsService.invalid(
+            throw invalid(
                     request.getAppCertFile().isEmpty() ? "app_cert_file" : "app_ca_file",
                     "\"\"",
                     "both a certificate and the CA bundle for verifying peers");
         }
         long refresh = request.getRefreshMs();
         if (refresh != 0 && (refresh < SECOND_MS || refresh > HOUR_MS)) {
-            throw XdsService.invalid("refresh_ms", refresh + "", "1 s to 1 h");
+            throw invalid("refresh_ms", refresh + "", "1 s to 1 h");
         }
         if (!request.getServes().isEmpty()) {
             String listening = ResourceName.SERVER + namespace + "/" + request.getServes() + "/0.0.0.0:1";
             if (ResourceName.parse(listening, namespace) == null) {
-                throw XdsService.invalid("serves", "\"" + request.getServes() + "\"", "the name of a service");
+                throw invalid("serves", "\"" + request.getServes() + "\"", "the name of a service");
             }
         }
     }
@@ -105,7 +107,7 @@ final class Bootstrap {
         Endpoint listen = endpoint("listen", text.isEmpty() ? LISTEN : text);
         String address = HostAddress.canonicalIp(listen.host());
         if (address == null) {
-            throw XdsService.invalid("listen", "\"" + text + "\"", "an IP address with a port, such as " + LISTEN);
+            throw invalid("listen", "\"" + text + "\"", "an IP address with a port, such as " + LISTEN);
         }
         return new Endpoint(address, listen.port());
     }
@@ -114,7 +116,7 @@ final class Bootstrap {
         try {
             return Endpoint.parse(text);
         } catch (IllegalArgumentException e) {
-            throw XdsService.invalid(field, "\"" + text + "\"", String.valueOf(e.getMessage()));
+            throw invalid(field, "\"" + text + "\"", String.valueOf(e.getMessage()));
         }
     }
 
@@ -125,7 +127,7 @@ final class Bootstrap {
                     case XDS_CLIENT_TYPE_ENVOY ->
                         new EnvoyBootstrap(request, members).file(node().put("cluster", namespace));
                     case XDS_CLIENT_TYPE_UNSPECIFIED, UNRECOGNIZED ->
-                        throw XdsService.invalid("type", request.getTypeValue() + "", "grpc or envoy");
+                        throw invalid("type", request.getTypeValue() + "", "grpc or envoy");
                 };
         try {
             return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(file) + "\n";
@@ -216,5 +218,9 @@ final class Bootstrap {
             files.put("certificate_file", request.getCertFile())
                     .put("private_key_file", orElse(request.getKeyFile(), request.getCertFile()));
         }
+    }
+
+    private static StoreException invalid(String field, String found, String expected) {
+        return new StoreException(ErrorCode.INVALID_ARGUMENT, field + ": " + found + " (expected: " + expected + ")");
     }
 }

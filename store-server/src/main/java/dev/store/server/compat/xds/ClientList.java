@@ -12,7 +12,10 @@ import dev.store.server.core.peer.v1.LocalResource;
 import dev.store.server.core.peer.v1.XdsPeerGrpc;
 import io.grpc.stub.StreamObserver;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** The peer service that lists this member's xDS clients and their resources for other members. */
@@ -21,6 +24,8 @@ final class ClientList extends XdsPeerGrpc.XdsPeerImplBase {
 
     /** A page is complete once it reaches this size. */
     private static final int PAGE_BYTES = 1 << 20;
+
+    private static final int SHOWN_REASON_CHARACTERS = 200;
 
     private final Proxies proxies;
 
@@ -105,5 +110,32 @@ final class ClientList extends XdsPeerGrpc.XdsPeerImplBase {
             }
         }
         return true;
+    }
+
+    /** A line for each resource or policy that clients reject, for the status of this member. */
+    List<String> summarizeRejections() {
+        Map<String, String> examples = new TreeMap<>();
+        Map<String, Integer> clients = new HashMap<>();
+        for (ProxyStream<?, ?> stream : proxies.all()) {
+            for (Rejection rejection : stream.rejections()) {
+                String what = rejection.culprit().isEmpty()
+                        ? "an update of " + rejection.kind().label()
+                        : rejection.culprit();
+                String reason = rejection
+                        .reason()
+                        .substring(0, Math.min(rejection.reason().length(), SHOWN_REASON_CHARACTERS));
+                examples.putIfAbsent(what, stream.about().getNode() + ": " + reason);
+                clients.merge(what, 1, Integer::sum);
+            }
+        }
+        return examples.entrySet().stream()
+                .limit(Rejection.SHOWN)
+                .map(example -> {
+                    int count = clients.getOrDefault(example.getKey(), 1);
+                    return (count == 1 ? "1 xDS client rejects " : count + " xDS clients reject ") + example.getKey()
+                            + " (" + example.getValue() + ")";
+                })
+                .map(line -> line.replaceAll("\\p{Cc}", " "))
+                .toList();
     }
 }

@@ -7,13 +7,16 @@ import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.OutlierPolicy;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.TrafficBreaker;
+import dev.store.server.compat.xds.v3.ApiVersion;
 import dev.store.server.compat.xds.v3.CircuitBreakers;
 import dev.store.server.compat.xds.v3.Cluster;
+import dev.store.server.compat.xds.v3.ConfigSource;
 import dev.store.server.compat.xds.v3.Http1ProtocolOptions;
 import dev.store.server.compat.xds.v3.Http2ProtocolOptions;
 import dev.store.server.compat.xds.v3.HttpProtocolOptions;
 import dev.store.server.compat.xds.v3.OutlierDetection;
 import dev.store.server.compat.xds.v3.Percent;
+import dev.store.server.compat.xds.v3.SelfConfigSource;
 import dev.store.server.core.records.KnownService;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +28,12 @@ final class ClusterForm {
 
     /** Set explicitly, because clients apply a default limit if there is none. */
     private static final UInt32Value NO_LIMIT = UInt32Value.of(Integer.MAX_VALUE);
+
+    /** Directs load reports to the member that sends the resource. */
+    private static final ConfigSource THIS_MEMBER = ConfigSource.newBuilder()
+            .setSelf(SelfConfigSource.getDefaultInstance())
+            .setResourceApiVersion(ApiVersion.V3)
+            .build();
 
     private static final int BUDGET_PERCENT = 20;
 
@@ -53,7 +62,7 @@ final class ClusterForm {
                         BalancingForm.of(subject.balancing(), subject.policy().getSlowStartMs(), viewer))
                 .setCircuitBreakers(breakers(subject, viewer));
         if (viewer.isJava()) {
-            cluster.setLrsServer(LoadReports.HERE);
+            cluster.setLrsServer(THIS_MEMBER);
         } else if (subject.policy().getEjection().getAfterFailures() >= 0) {
             cluster.setOutlierDetection(ejection(subject, viewer));
         }

@@ -1,11 +1,8 @@
 package dev.store.server.compat.xds;
 
-import dev.store.server.compat.xds.v3.ApiVersion;
-import dev.store.server.compat.xds.v3.ConfigSource;
 import dev.store.server.compat.xds.v3.LoadReportingServiceGrpc;
 import dev.store.server.compat.xds.v3.LoadStatsRequest;
 import dev.store.server.compat.xds.v3.LoadStatsResponse;
-import dev.store.server.compat.xds.v3.SelfConfigSource;
 import dev.store.server.core.grpc.RequestStream;
 import dev.store.server.core.grpc.Rule;
 import dev.store.server.core.grpc.ServiceMethods;
@@ -21,12 +18,6 @@ import java.util.concurrent.Executor;
  * applies a circuit breaker, only if the cluster has an LRS server.
  */
 final class LoadReports implements BindableService {
-    /** Directs load reports to the member that sends the resource. */
-    static final ConfigSource HERE = ConfigSource.newBuilder()
-            .setSelf(SelfConfigSource.getDefaultInstance())
-            .setResourceApiVersion(ApiVersion.V3)
-            .build();
-
     private final Executor executor;
     private final Set<Unasked> streams = ConcurrentHashMap.newKeySet();
 

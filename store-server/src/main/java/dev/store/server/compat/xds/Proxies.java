@@ -151,7 +151,7 @@ final class Proxies implements KnownServices.Changes, TrafficPolicies.Listener {
                     ErrorCode.OVERLOADED,
                     "xDS resource subscriptions on this member: more than " + most
                             + " (expected: at most that many; spread the clients over more members, or"
-                                    + " raise -Xmx)");
+                            + " raise -Xmx)");
         }
     }
 

@@ -223,7 +223,8 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
         if (subscription.size() >= Limits.XDS_RESOURCES) {
             throw new StoreException(
                     ErrorCode.TOO_LARGE,
-                    "subscriptions to one resource type: more than " + Limits.XDS_RESOURCES + " (expected: at most that many on one xDS stream)");
+                    "subscriptions to one resource type: more than " + Limits.XDS_RESOURCES
+                            + " (expected: at most that many on one xDS stream)");
         }
         parts.proxies().count(1);
         Followed item = new Followed(name, subscription, note);

@@ -29,6 +29,7 @@ public final class XdsModule implements ServerModule {
     private final Refusals refusals = new Refusals();
     private final Outline outline;
     private final Proxies proxies;
+    private final ClientList clients;
     private final LoadReports reports;
     private volatile @Nullable HandedCertificates certificates;
 
@@ -42,6 +43,7 @@ public final class XdsModule implements ServerModule {
         this.policies = policies;
         outline = new Outline(services, policies);
         proxies = new Proxies(outline, executor);
+        clients = new ClientList(proxies);
         reports = new LoadReports(executor);
     }
 
@@ -67,7 +69,6 @@ public final class XdsModule implements ServerModule {
                 core.gate(),
                 System::currentTimeMillis,
                 System::nanoTime);
-        ClientList clients = new ClientList(proxies);
         ClientSurvey survey = new ClientSurvey(core.replica(), core.members()::channel);
         ports.grpc()
                 .add(new AdsService(parts, core.threads().watches()))
@@ -94,7 +95,7 @@ public final class XdsModule implements ServerModule {
     public List<String> problems() {
         HandedCertificates handed = certificates;
         List<String> problems = new ArrayList<>(handed == null ? List.of() : handed.problems());
-        problems.addAll(Rejection.summarize(proxies.all()));
+        problems.addAll(clients.summarizeRejections());
         return problems;
     }
 

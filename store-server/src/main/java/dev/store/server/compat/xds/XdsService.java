@@ -69,7 +69,9 @@ final class XdsService implements BindableService {
 
     private CompletableFuture<ListXdsClientsResponse> list(Caller caller, ListXdsClientsRequest request) {
         if (request.getLimit() < 0 || request.getLimit() > Limits.PAGE_ENTRIES) {
-            throw invalid("limit", request.getLimit() + "", "0 to " + Limits.PAGE_ENTRIES);
+            throw new StoreException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "limit: " + request.getLimit() + " (expected: 0 to " + Limits.PAGE_ENTRIES + ")");
         }
         int limit = request.getLimit() == 0 ? ClientList.CLIENTS : request.getLimit();
         return survey.ask(() -> own.clients(request), stub -> stub.localClients(request))
@@ -98,7 +100,7 @@ final class XdsService implements BindableService {
 
     private CompletableFuture<XdsDumpResponse> dump(Caller caller, XdsDumpRequest request) {
         if (request.getNode().isEmpty()) {
-            throw invalid("node", "\"\"", "the id of a client's node");
+            throw new StoreException(ErrorCode.INVALID_ARGUMENT, "node: \"\" (expected: the id of a client's node)");
         }
         return dump(gate.filter(caller, XdsGrpc.getDumpMethod().getFullMethodName()), request);
     }
@@ -152,9 +154,5 @@ final class XdsService implements BindableService {
                                 request, caller.namespace(), replica.info().members())
                         .text())
                 .build());
-    }
-
-    static StoreException invalid(String field, String found, String expected) {
-        return new StoreException(ErrorCode.INVALID_ARGUMENT, field + ": " + found + " (expected: " + expected + ")");
     }
 }

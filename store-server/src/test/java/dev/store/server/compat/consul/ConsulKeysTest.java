@@ -46,9 +46,13 @@ class ConsulKeysTest extends OneNode {
     /** Starts a blocking query, and returns once its watch is open. */
     private CompletableFuture<Answer> waiting(String path) {
         // The watch of an earlier query is closed shortly after its response.
-        TestCluster.await("all watches are closed", () -> node().server().replica().watchHub().size() == 0);
+        TestCluster.await(
+                "all watches are closed",
+                () -> node().server().replica().watchHub().size() == 0);
         CompletableFuture<Answer> answer = consul.later(path);
-        TestCluster.await("the query's watch is open", () -> node().server().replica().watchHub().size() > 0);
+        TestCluster.await(
+                "the query's watch is open",
+                () -> node().server().replica().watchHub().size() > 0);
         return answer;
     }
 

@@ -23,7 +23,7 @@ class ConsulRightsTest extends OneNode {
         WhoMayCall table = new WhoMayCall();
         RawHttp http = new RawHttp(node());
         Map<String, ConsulRoutes.Route> routes =
-                new TreeMap<>(ConsulRoutes.all().routes());
+                new TreeMap<>(ConsulPaths.table().routes());
         List<String> wrong = new ArrayList<>();
 
         for (var route : routes.entrySet()) {

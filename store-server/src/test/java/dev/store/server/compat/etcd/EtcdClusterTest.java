@@ -269,7 +269,8 @@ class EtcdClusterTest {
                         .addPeerURLs(url)
                         .setIsLearner(true)
                         .build());
-        TestCluster.await("the learner is listed", () -> members(cluster.node(0)).size() == 4);
+        TestCluster.await(
+                "the learner is listed", () -> members(cluster.node(0)).size() == 4);
         long id = members(cluster.node(0)).get(3).getID();
         TestCluster.await("the learner is promoted", () -> promoted(etcd, id));
         // A quorum commits the promotion, so the member that got the request and the new member may not have applied it

@@ -148,7 +148,9 @@ class EurekaTest extends OneNode {
                                 .addPorts(Port.newBuilder().setNumber(81)))
                         .build());
 
-        TestCluster.await("the delta has the application", () -> get("apps/delta").toString().contains("\"" + app + "\""));
+        TestCluster.await(
+                "the delta has the application",
+                () -> get("apps/delta").toString().contains("\"" + app + "\""));
         JsonNode all = get("apps/").path("applications");
         assertThat(all.toString()).contains("\"n:i\"", "{\"$\":81,\"@enabled\":\"true\"}");
         assertThat(all.path("apps__hashcode").asText())

@@ -75,7 +75,8 @@ class GrpcApplicationTest extends OneNode {
 
             try (Backend b = Backend.start(node(), instance("payments", "b"))) {
                 Set<String> seen = new HashSet<>();
-                TestCluster.await("calls reach both instances", () -> seen.add(Backend.call(channel)) && seen.size() == 2);
+                TestCluster.await(
+                        "calls reach both instances", () -> seen.add(Backend.call(channel)) && seen.size() == 2);
 
                 a.deregister();
                 TestCluster.await("calls reach only the remaining instance", () -> {

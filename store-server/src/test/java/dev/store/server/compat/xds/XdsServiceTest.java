@@ -46,9 +46,10 @@ class XdsServiceTest extends OneNode {
         client.send(ScriptedClient.acknowledge(client.next(), "a", "b"));
         TestCluster.await("no NACK is listed", () -> refused().isEmpty());
         client.leave();
-        TestCluster.await("the client is no longer listed", () -> xds().listClients(ListXdsClientsRequest.getDefaultInstance())
-                .getClientsList()
-                .isEmpty());
+        TestCluster.await(
+                "the client is no longer listed", () -> xds().listClients(ListXdsClientsRequest.getDefaultInstance())
+                        .getClientsList()
+                        .isEmpty());
     }
 
     @Test

@@ -24,7 +24,12 @@ public final class EtcdJson implements Guest {
      * @param clusterVersion the cluster and storage version that it reports
      */
     public EtcdJson(String serverVersion, String clusterVersion) {
-        this.versionBody = JsonNodeFactory.instance.objectNode().put("etcdserver", serverVersion).put("etcdcluster", clusterVersion).put("storage", clusterVersion).toString();
+        this.versionBody = JsonNodeFactory.instance
+                .objectNode()
+                .put("etcdserver", serverVersion)
+                .put("etcdcluster", clusterVersion)
+                .put("storage", clusterVersion)
+                .toString();
     }
 
     @Override

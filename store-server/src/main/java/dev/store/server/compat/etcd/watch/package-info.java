@@ -1,0 +1,5 @@
+/** etcd's Watch service. */
+@NullMarked
+package dev.store.server.compat.etcd.watch;
+
+import org.jspecify.annotations.NullMarked;
