@@ -58,7 +58,10 @@ final class Suggestions {
                         .toList();
     }
 
-    /** Letters that are wrong, missing, too many, or in the place of their neighbour: the distance of Damerau. */
+    /**
+     * Returns the Damerau-Levenshtein distance: the number of substitutions, deletions, insertions and adjacent
+     * transpositions.
+     */
     static int distance(String a, String b) {
         int[][] least = new int[a.length() + 1][b.length() + 1];
         for (int i = 0; i <= a.length(); i++) {

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the requests and output of the key-value, lease and status commands against a scripted member. */
 @Timeout(30)
 class CommandsTest {
     private static final ResponseHeader HEADER =
@@ -308,7 +309,7 @@ class CommandsTest {
                     .run("txn", "-o", "json");
 
             assertThat(held.exitCode()).isEqualTo(ExitCode.OK);
-            assertThat(held.out()).isEqualTo("compares held, revision 42\n");
+            assertThat(held.out()).isEqualTo("comparisons succeeded, revision 42\n");
             assertThat(failed.exitCode()).isEqualTo(ExitCode.NO);
             assertThat(failed.out()).isEqualTo("{\"revision\":42,\"succeeded\":false,\"results\":[]}\n");
             assertThat(((TxnRequest) member.requests().get(0)).getOperation().getClientId())

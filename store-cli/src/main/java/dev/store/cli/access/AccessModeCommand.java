@@ -21,8 +21,7 @@ import picocli.CommandLine.Parameters;
         header = "Show or set the access-control mode.",
         description = {
             "off: all requests are allowed. observe: all requests are allowed, but those that would be"
-                    + " denied are logged and counted. enforce: requests without permission are denied.",
-            "In the output, `rights` is the current mode."
+                    + " denied are logged and counted. enforce: requests without permission are denied."
         },
         footer = {"", "Examples:", "  store access mode", "  store access mode observe"})
 final class AccessModeCommand extends CallCommand {
@@ -62,7 +61,7 @@ final class AccessModeCommand extends CallCommand {
             SetAccessModeRequest request =
                     SetAccessModeRequest.newBuilder().setMode(wanted.mode).build();
             return printChange(
-                    "rights: " + wanted,
+                    "mode: " + wanted,
                     calls.unary(AccessMethods.setMode(), request).getHeader());
         }
         AccessStatusResponse status = calls.unary(AccessMethods.status(), AccessStatusRequest.getDefaultInstance());
@@ -79,7 +78,7 @@ final class AccessModeCommand extends CallCommand {
                     .take());
             return ExitCode.OK;
         }
-        context.println("rights    " + mode);
+        context.println("mode      " + mode);
         context.println("tls       " + status.getTls());
         context.println("users     " + status.getUsers());
         context.println("tokens    " + status.getTokens());

@@ -12,14 +12,14 @@ import java.io.IOException;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
-/** The {@code store role list} command: list the roles. */
-@Command(name = "list", header = "List the roles. The MAY column shows their permissions.")
+/** The {@code store role list} command: list the roles with their permissions. */
+@Command(name = "list", header = "List the roles with their permissions.")
 final class RoleList extends CallCommand {
     private static final Columns<AccessRole> COLUMNS = new Columns<AccessRole>()
             .text("ROLE", "name", AccessRole::getName)
             .cell("BUILT IN", role -> role.getBuiltIn() ? "yes" : "no")
             .field((json, role) -> json.field("built_in", role.getBuiltIn()))
-            .cell("MAY", role -> role.getGrantsList().stream().map(Grants::text).collect(Collectors.joining("; ")))
+            .cell("PERMISSIONS", role -> role.getGrantsList().stream().map(Grants::text).collect(Collectors.joining("; ")))
             .flexible()
             .field((json, role) -> Grants.write(json, "grants", role.getGrantsList()));
 

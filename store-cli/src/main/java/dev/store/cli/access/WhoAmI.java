@@ -43,7 +43,7 @@ public final class WhoAmI extends CallCommand {
             context.println("until     " + Text.time(me.getExpiresAtMs()));
         }
         if (me.getMode() != dev.store.api.v1.AccessMode.ACCESS_MODE_ENFORCE) {
-            context.println("rights    " + mode + ": access control is not enforced");
+            context.println("mode      " + mode + ": access control is not enforced");
         }
         return ExitCode.OK;
     }

@@ -130,7 +130,7 @@ final class ClusterStart extends LocalCommand {
     private void next(Plan plan, String known) throws IOException {
         boolean standard = plan.basePort() == BASE_PORT_DEFAULT && plan.size() <= NODES_DEFAULT;
         context.println("endpoints " + plan.endpointText());
-        context.println("folder    " + plan.folder());
+        context.println("directory " + plan.folder());
         if (plan.secure()) {
             context.println("context   " + known + ", as administrator");
         }

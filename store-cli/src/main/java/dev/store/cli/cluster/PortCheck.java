@@ -7,7 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 
-/** Tells before a node is started what would keep it from its ports. */
+/** Checks that a node's ports are free before the node is started. */
 final class PortCheck {
     private PortCheck() {}
 
@@ -17,7 +17,7 @@ final class PortCheck {
     }
 
     private static void require(LocalNode node, int port, String what) {
-        // With SO_REUSEADDR, as the node itself: connections of a node just killed do not count.
+        // Use SO_REUSEADDR as the node does, so that lingering connections of a node that was just killed do not count.
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
@@ -27,7 +27,7 @@ final class PortCheck {
                     "PORT_IN_USE",
                     "port " + port + ", which " + node.name() + " needs " + what + ", is in use"
                             + (owner.isEmpty() ? "" : " by " + owner),
-                    "Stop what uses it, or start the cluster on other ports with --base-port.",
+                    "Stop the process that uses the port, or start the cluster on other ports with --base-port.",
                     ExitCode.CONFLICT);
         }
     }

@@ -19,12 +19,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** The {@code store config gray list} command: list the active canary releases. */
-@Command(name = "list", header = "List the active canary releases. The GRAY column is the canary version.")
+@Command(name = "list", header = "List the active canary releases.")
 final class ConfigGrayList extends CallCommand {
     private static final Columns<ConfigGray> COLUMNS = new Columns<ConfigGray>()
             .field((json, gray) -> ConfigText.key(json, gray.getKey()))
             .cell("ENTRY", gray -> ConfigText.name(gray.getKey()))
-            .number("GRAY", "version", ConfigGray::getVersion)
+            .number("CANARY", "version", ConfigGray::getVersion)
             .number("NEWEST", "newest_version", ConfigGray::getNewestVersion)
             .text("RULE", "rule", gray -> rule(gray.getRule()))
             .flexible()

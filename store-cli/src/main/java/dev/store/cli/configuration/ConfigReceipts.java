@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "receipts",
         header = "Show the rollout status of an entry: which subscriber runs which version.",
-        description = "MEANT is the subscriber's target version, SENT the version last sent to it, and RUNNING the"
+        description = "TARGET is the version that the subscriber should run, SENT the version last sent to it, and RUNNING the"
                 + " version that it has acknowledged. The command queries all members. The exit code is 1 if a"
                 + " subscriber is behind or a member does not respond.")
 final class ConfigReceipts extends CallCommand {
@@ -26,7 +26,7 @@ final class ConfigReceipts extends CallCommand {
             .text("INSTANCE", "instance", receipt -> receipt.getInstance().getId())
             .text("ADDRESS", "address", receipt -> receipt.getInstance().getAddress())
             .text("MEMBER", "member", ConfigReceipt::getMember)
-            .number("MEANT", "meant_version", ConfigReceipt::getMeantVersion)
+            .number("TARGET", "meant_version", ConfigReceipt::getMeantVersion)
             .number("SENT", "sent_version", ConfigReceipt::getSentVersion)
             .number("RUNNING", "running_version", ConfigReceipt::getRunningVersion)
             .field((json, receipt) -> json.field("acknowledged_at_ms", receipt.getAcknowledgedAtMs()))

@@ -57,7 +57,7 @@ final class ContextShow extends OfflineCommand {
                 context.println(field + " ".repeat(13 - field.length()) + Text.harmless(cluster.get(field)));
             }
         }
-        context.println("token        " + (token ? "kept" : "none"));
+        context.println("token        " + (token ? "saved" : "none"));
         return ExitCode.OK;
     }
 }

@@ -24,7 +24,7 @@ final class TxnPrinter {
     }
 
     void text(TxnResponse response) throws IOException {
-        context.println((response.getResult().getSucceeded() ? "compares held" : "compares did not hold")
+        context.println((response.getResult().getSucceeded() ? "comparisons succeeded" : "comparisons failed")
                 + ", revision " + response.getHeader().getRevision());
         text(response.getResult(), "");
     }
@@ -52,7 +52,7 @@ final class TxnPrinter {
                 }
                 case TXN -> {
                     boolean held = operation.getTxn().getSucceeded();
-                    context.println(indent + (held ? "txn: compares held" : "txn: compares did not hold"));
+                    context.println(indent + (held ? "txn: comparisons succeeded" : "txn: comparisons failed"));
                     text(operation.getTxn(), indent + "  ");
                 }
                 case RESULT_NOT_SET -> context.println(indent + "unknown result");

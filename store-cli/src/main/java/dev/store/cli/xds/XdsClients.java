@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "clients",
         header = "List the xDS clients that are connected to any member.",
-        description = "STATE is `in step` if the client has acknowledged (ACK) the last update, and `sent` while the"
+        description = "STATE is `synced` if the client has acknowledged (ACK) the last update, and `sent` while the"
                 + " ACK is pending. If the client rejected the update (NACK), STATE shows the reason.")
 final class XdsClients extends CallCommand {
     private static final Columns<XdsClient> COLUMNS = new Columns<XdsClient>()
@@ -77,7 +77,7 @@ final class XdsClients extends CallCommand {
         }
         boolean waits = client.getKindsList().stream()
                 .anyMatch(kind -> kind.getAcknowledgedRevision() < kind.getSentRevision());
-        return waits ? "sent" : "in step";
+        return waits ? "sent" : "synced";
     }
 
     private static String culprits(XdsClientKind kind) {

@@ -44,6 +44,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests the {@code store service} commands against a scripted member. */
 @Timeout(60)
 class ServiceCommandsTest {
     private static final ResponseHeader HEADER =
@@ -198,7 +199,7 @@ class ServiceCommandsTest {
                 DiscoveryGrpc.getForgetServiceMethod(),
                 q -> ForgetServiceResponse.newBuilder().setHeader(HEADER).build()))) {
             CommandRun run = CommandRun.against(member.endpoint()).run("service", "forget", "pay");
-            assertThat(run.out()).isEqualTo("forgotten, revision 42\n");
+            assertThat(run.out()).isEqualTo("deleted, revision 42\n");
             assertThat(((ForgetServiceRequest) member.requests().get(0)).getService())
                     .isEqualTo("pay");
         }

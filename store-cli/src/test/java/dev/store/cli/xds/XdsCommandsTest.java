@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/** Tests the {@code store xds} commands against a scripted member. */
 class XdsCommandsTest {
     private final List<XdsBootstrapRequest> asked = new ArrayList<>();
     private ScriptedMember member;
@@ -71,7 +72,7 @@ class XdsCommandsTest {
     void theListSaysWhoIsInStepAndWhyOthersAreNot() {
         CommandRun run = run("xds", "clients");
 
-        assertThat(run.out().lines().toList().get(1)).contains("a", "n1", "in step");
+        assertThat(run.out().lines().toList().get(1)).contains("a", "n1", "synced");
         assertThat(run.out()).contains("clusters refused: no such policy");
         assertThat(run.err()).contains("n3 is not responding");
     }
