@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Runs command lines as the shell would, and keeps what they print. */
+/** Runs a command line in the test's JVM, and captures its output and exit code. */
 public final class CommandRun {
     private final Map<String, String> environment = new HashMap<>();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -17,7 +17,7 @@ public final class CommandRun {
     private byte[] in = {};
     private int exitCode = -1;
 
-    /** Against the given members. */
+    /** Creates a run that contacts the given members. */
     public static CommandRun against(String endpoints) {
         return new CommandRun().with("STORE_ENDPOINTS", endpoints);
     }

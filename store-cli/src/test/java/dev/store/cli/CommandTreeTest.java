@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 
+/** Tests the help, usage errors, suggestions and shell completion of all commands. */
 class CommandTreeTest {
     @Test
     void everyCommandHasAHelpThatFitsTheTerminal() {

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** The manual names commands in its text and tables too: each exists, with the options that it is shown with. */
+/** Checks that every command and option that the manual mentions exists, including those in prose and tables. */
 class DocumentedCommandsTest {
     private static final Pattern COMMAND =
             Pattern.compile("(?:`|^|\\$ )(?:bin/)?store ([a-z][^`#\\n]*)", Pattern.MULTILINE);
@@ -47,10 +47,10 @@ class DocumentedCommandsTest {
         }
     }
 
-    /** What is wrong with the words after {@code store}; empty if nothing is. */
+    /** Returns the error in the words after {@code store}, or an empty string if they are valid. */
     private String problem(String words) {
         CommandLine command = root;
-        // What follows -- is a command of somebody else.
+        // The words after -- belong to a child command.
         for (String word : words.replaceFirst(" -- .*", "").split("\\s+", -1)) {
             CommandLine sub = command.getSubcommands().get(word);
             if (sub != null) {
@@ -65,7 +65,7 @@ class DocumentedCommandsTest {
     }
 
     private static boolean takes(CommandLine command, String option) {
-        // The server's code runs these two; its own parser knows the settings that they take.
+        // The server runs these two commands, and its own parser handles their options.
         String name = command.getCommandSpec().qualifiedName();
         return List.of("store server", "store snapshot restore").contains(name)
                 || command.getCommandSpec().findOption(option) != null;

@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The fast lane must read a line as picocli does, or leave it to picocli. */
+/** Checks that the fast-path parser either gives the same result as picocli or leaves the command line to it. */
 class FastLaneTest {
     private final Context context = new CommandRun().context();
 
@@ -53,7 +53,7 @@ class FastLaneTest {
 
         Callable<Integer> fast = FastLane.parse(args, context);
 
-        assertThat(fast).as("the fast lane takes: " + line).isNotNull();
+        assertThat(fast).as("the fast path accepts: " + line).isNotNull();
         assertThat(fields(fast)).isEqualTo(fields(byPicocli(args)));
     }
 
@@ -106,7 +106,7 @@ class FastLaneTest {
         return root.parseArgs(args).subcommand().commandSpec().userObject();
     }
 
-    /** The values of all options and parameters, with those of mixins. */
+    /** Returns the values of all options and parameters, including those of mixins. */
     private static Map<String, Object> fields(Object command) throws IllegalAccessException {
         Map<String, Object> values = new TreeMap<>();
         for (Class<?> type = command.getClass(); type != null; type = type.getSuperclass()) {

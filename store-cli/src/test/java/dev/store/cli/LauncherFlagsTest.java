@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The JVM flags that {@code bin/store} chooses, shown by a {@code java} that prints its arguments. */
+/** Tests the JVM flags that {@code bin/store} chooses, with a fake {@code java} that prints its arguments. */
 class LauncherFlagsTest {
     private static final String SERIAL = "-XX:+UseSerialGC";
     private static final String EARLY_COMPILATION = "-XX:CompileCommand=CompileThresholdScaling,dev.store.*::*,0.033";

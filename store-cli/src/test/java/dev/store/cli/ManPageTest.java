@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
+/** Tests the generation of the man page from the help texts. */
 class ManPageTest {
     @Test
     void describesNestedCommandsWithTheirOptions() {

@@ -20,8 +20,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * Scripts that were written for a released commit keep working. With {@code -Dreleased.record}, the commands of this build
- * are added to the list. Do that once, when a commit is released.
+ * Checks that scripts written for a released commit keep working. With {@code -Dreleased.record}, the commands of this
+ * build are added to the recorded list. Do that once, when a commit is released.
  */
 class ReleasedCommandsTest {
     private static final Path COMMANDS = Path.of("src", "test", "resources", "released", "commands.txt");
@@ -55,7 +55,7 @@ class ReleasedCommandsTest {
         assertThat(lines).containsAll(released);
         assertThat(demanded)
                 .filteredOn(line -> released.contains(line.substring(0, line.lastIndexOf(" demands "))))
-                .as("arguments that a released command did without")
+                .as("required arguments that a released command did not require")
                 .allSatisfy(line -> assertThat(released).contains(line));
     }
 

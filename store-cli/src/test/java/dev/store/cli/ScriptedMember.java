@@ -26,7 +26,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** A real gRPC server, of the kind that members run, whose answers a test writes. */
+/** A mock member: a real gRPC server whose responses the test scripts, and which records the requests. */
 public final class ScriptedMember implements AutoCloseable {
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
@@ -49,17 +49,17 @@ public final class ScriptedMember implements AutoCloseable {
         server = builder.build().start();
     }
 
-    /** A member that answers the given calls. */
+    /** Starts a plaintext member that handles the given methods. */
     public static ScriptedMember answering(Answer<?, ?>... answers) throws IOException {
         return new ScriptedMember(InsecureServerCredentials.create(), List.of(answers));
     }
 
-    /** The same over TLS. */
+    /** Starts a TLS member that handles the given methods. */
     public static ScriptedMember secured(ServerCredentials credentials, Answer<?, ?>... answers) throws IOException {
         return new ScriptedMember(credentials, List.of(answers));
     }
 
-    /** Notes how each call proves who makes it. */
+    /** Records the authorization header of each call. */
     private final class Listening implements ServerInterceptor {
         @Override
         public <Q, R> ServerCall.Listener<Q> interceptCall(
@@ -69,12 +69,12 @@ public final class ScriptedMember implements AutoCloseable {
         }
     }
 
-    /** The headers {@code authorization} that came, in their order. */
+    /** Returns the received {@code authorization} headers, in order. */
     public List<String> proofs() {
         return List.copyOf(proofs);
     }
 
-    /** One call, with what it answers. */
+    /** A gRPC method and the script that responds to it. */
     public record Answer<Q, R>(MethodDescriptor<Q, R> method, BiConsumer<Q, StreamObserver<R>> script) {
         String service() {
             return String.valueOf(method.getServiceName());
@@ -132,13 +132,13 @@ public final class ScriptedMember implements AutoCloseable {
         });
     }
 
-    /** Refuses the request. */
+    /** Fails each request with this error. */
     public static <Q, R> Answer<Q, R> refused(MethodDescriptor<Q, R> method, ErrorCode code, String message) {
         return new Answer<>(
                 method, (request, observer) -> observer.onError(GrpcErrors.toGrpc(new StoreException(code, message))));
     }
 
-    /** Takes the request and says nothing. */
+    /** Accepts each request and never responds. */
     public static <Q, R> Answer<Q, R> silent(MethodDescriptor<Q, R> method) {
         return new Answer<>(method, (request, observer) -> {});
     }
@@ -147,7 +147,7 @@ public final class ScriptedMember implements AutoCloseable {
         return "127.0.0.1:" + server.getPort();
     }
 
-    /** The requests that came, in their order. */
+    /** Returns the received requests, in order. */
     public List<Object> requests() {
         return List.copyOf(requests);
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands reach clusters that want TLS, certificates and tokens, by what is said to them or known of the cluster. */
+/** Tests that commands connect with TLS, client certificates and tokens, taken from options, variables or a context. */
 @Timeout(60)
 class SecuredClusterTest {
     @TempDir
@@ -128,9 +128,9 @@ class SecuredClusterTest {
             CommandRun again =
                     run(member).with("STORE_ENDPOINTS", member.endpoint()).run("get", "k");
             assertThat(again.exitCode()).as(again.err()).isEqualTo(ExitCode.OK);
-            assertThat(again.err()).as("once a day").isEmpty();
+            assertThat(again.err()).as("the warning appears only once a day").isEmpty();
             assertThat(run(other).run("get", "k").exitCode()).isEqualTo(ExitCode.NO);
-            assertThat(other.proofs()).as("not for other members").containsExactly("null");
+            assertThat(other.proofs()).as("the token is not sent to other members").containsExactly("null");
         }
     }
 

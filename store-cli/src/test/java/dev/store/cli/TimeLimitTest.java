@@ -16,9 +16,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Tests how {@code --timeout} and {@code STORE_TIMEOUT} set the timeout of requests. */
 @Timeout(60)
 class TimeLimitTest {
-    /** Hours that the member is given by a command line, with a variable set. */
+    /** Runs a command line with STORE_TIMEOUT set, and returns the deadline that the member receives, in hours. */
     private static long hoursGiven(String variable, String... line) throws IOException {
         AtomicLong minutes = new AtomicLong();
         try (ScriptedMember member = ScriptedMember.answering(ScriptedMember.unary(KVGrpc.getGetMethod(), request -> {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the rejection of arguments that are not valid UTF-8. */
 class TypedArgumentsTest {
     @TempDir
     Path folder;

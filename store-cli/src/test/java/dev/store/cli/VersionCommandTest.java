@@ -8,6 +8,7 @@ import dev.store.api.v1.StatusResponse;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
+/** Tests the output of versions and commits, including those of a cluster with mixed versions. */
 class VersionCommandTest {
     private static ScriptedMember member(String version, String commit) throws IOException {
         StatusResponse status = StatusResponse.newBuilder()

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is typed about users and rights arrives as it is meant, and the answer says who decides. */
+/** Tests the commands for logins, users, roles, tokens and permission checks against a scripted member. */
 @Timeout(60)
 class AccessCommandsTest {
     private static final Grant SHOP = Grant.newBuilder()

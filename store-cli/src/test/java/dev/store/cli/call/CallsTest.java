@@ -39,6 +39,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests the CLI's minimal gRPC client: flow control, failover, retries and error reporting. */
 @Timeout(30)
 class CallsTest {
     private static final GetRequest GET =
@@ -125,7 +126,7 @@ class CallsTest {
 
     @Test
     void aFrozenMemberIsPassedOver() throws IOException {
-        // Accepted by the kernel, answered by nobody: as a member stopped with SIGSTOP.
+        // The kernel accepts the connection but no process responds, as with a member that was paused by SIGSTOP.
         try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 ScriptedMember member =
                         ScriptedMember.answering(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> value(1)));
@@ -168,7 +169,7 @@ class CallsTest {
     @Test
     void aChangeThatIsRefusedUntilTheDeadlineIsReportedAsRefusedWithItsReasonOnce() throws IOException {
         try (ScriptedMember member = ScriptedMember.answering(ScriptedMember.unary(ClusterGrpc.getRemoveMethod(), q -> {
-                    // Stands for a refusal that takes longer than the time that is left.
+                    // Simulates a rejection that takes longer than the remaining time.
                     ErrorCode code = Objects.requireNonNull(Context.current().getDeadline())
                                             .timeRemaining(TimeUnit.MILLISECONDS)
                                     < 600
@@ -221,7 +222,7 @@ class CallsTest {
 
     @Test
     void theErrorOfTheMemberArrivesWithItsDetails() throws IOException {
-        // Long enough for the server to compress it, and with signs that are percent-encoded on the way.
+        // The message is long enough for header compression, and has characters that gRPC percent-encodes.
         String message = "revision: 3 (expected: > 17) – äöü 100 % " + "x".repeat(2_000);
         try (ScriptedMember member = ScriptedMember.answering(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> {
                     throw new StoreException(ErrorCode.COMPACTED, message, Map.of("compact_revision", "17"), null);
@@ -279,7 +280,7 @@ class CallsTest {
                         }
                     }
                 } catch (IOException e) {
-                    // The test is over.
+                    // The test has closed the server socket.
                 }
             });
 

@@ -11,6 +11,7 @@ import java.net.SocketTimeoutException;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
+/** Tests host name resolution and the fallback between the addresses of a host. */
 class DialTest {
     private static final long PATIENCE = 20_000;
 

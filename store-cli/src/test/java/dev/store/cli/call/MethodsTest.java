@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Checks that the hand-written method descriptors in {@link Methods} match the generated ones. */
 class MethodsTest {
     @Test
     void everyMethodIsOneOfTheProtocol() throws Exception {
@@ -39,7 +40,7 @@ class MethodsTest {
             assertThat(descriptor).as(method.path()).isNotNull();
             Object answer = method.answers().parseFrom(new byte[0]);
             assertThat(((MethodDescriptor.PrototypeMarshaller<?>) descriptor.getResponseMarshaller()).getMessageClass())
-                    .as("answer of " + method.path())
+                    .as("response type of " + method.path())
                     .isEqualTo(answer.getClass());
             paths.add(method.path());
         }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The classes that have the methods of one service each. */
+/** Checks that the hand-written method descriptors of each service cover all its unary methods. */
 class ServiceMethodsTest {
     static Stream<Arguments> services() {
         return Stream.of(
@@ -49,7 +49,7 @@ class ServiceMethodsTest {
             assertThat(descriptor).as(method.path()).isNotNull();
             Object answer = method.answers().parseFrom(new byte[0]);
             assertThat(((MethodDescriptor.PrototypeMarshaller<?>) descriptor.getResponseMarshaller()).getMessageClass())
-                    .as("answer of " + method.path())
+                    .as("response type of " + method.path())
                     .isEqualTo(answer.getClass());
             paths.add(method.path());
         }

@@ -6,6 +6,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import org.junit.jupiter.api.Test;
 
+/** Tests which error is reported after several failed attempts. */
 class TroublesTest {
     private static ErrorCode reportedAfter(Method.Effect effect, ErrorCode... failures) {
         Troubles troubles = new Troubles(effect, 3, 2_000);

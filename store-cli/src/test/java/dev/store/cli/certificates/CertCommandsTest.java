@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Certificates that the command makes are believed by those who trust its authority, and by nobody else. */
+/** Tests that {@code store cert} issues certificates that work for mutual TLS, and renews and shows them. */
 @Timeout(60)
 class CertCommandsTest {
     @TempDir

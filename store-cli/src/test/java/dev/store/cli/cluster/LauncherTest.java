@@ -9,6 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests how the launcher's path appears in suggested commands. */
 class LauncherTest {
     @Test
     void whatIsProposedCanBeTypedAsItStands(@TempDir Path folder) throws IOException {

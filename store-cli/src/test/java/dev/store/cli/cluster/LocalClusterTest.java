@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the {@code store cluster} commands, with shell scripts in place of real nodes. */
 @Timeout(60)
 class LocalClusterTest {
     @TempDir
@@ -34,7 +35,7 @@ class LocalClusterTest {
         }
     }
 
-    /** Runs until it is ended, as a server does, but listens to nobody. */
+    /** Writes a shell script that stands in for the launcher of a node. */
     private Path script(String body) throws IOException {
         Path script = folder.resolve("launcher.sh");
         Files.writeString(script, "#!/bin/sh\n" + body + "\n");
@@ -43,8 +44,9 @@ class LocalClusterTest {
     }
 
     /**
-     * The first port of a cluster of one or two nodes. All lie below those that the kernel gives to outgoing connections, or
-     * one of them might take a node's second port. The tests of other modules, which run at the same time, use the ports from 2000 up.
+     * Returns a free base port for a cluster of one or two nodes. The ports are below the kernel's ephemeral range,
+     * because an outgoing connection could otherwise take a node's second port. The tests of other modules run at the
+     * same time, and use the ports from 2000 up.
      */
     private int freePorts() {
         while (true) {
@@ -53,7 +55,7 @@ class LocalClusterTest {
                 new Plan(folder, 2, port).nodes().forEach(PortCheck::requireFree);
                 return port;
             } catch (LocalFailure e) {
-                // Taken: another one.
+                // A port is in use. Try another base port.
             }
         }
     }
@@ -77,7 +79,7 @@ class LocalClusterTest {
         assertThat(Tracked.mayName("java ServerMain server --config /elsewhere/store.yaml", node))
                 .isFalse();
         assertThat(Tracked.mayName("java ServerMain server --config /original" + node.config(), node))
-                .as("the original of a copy")
+                .as("the node of the cluster that this one was copied from")
                 .isFalse();
     }
 
@@ -162,21 +164,21 @@ class LocalClusterTest {
         plan.write();
         LocalNode node = plan.node(1);
         Process stranger = new ProcessBuilder("tail", "-f", "/dev/null").start();
-        // One with the same command line, but started at another time.
+        // This process has the node's command line, but a different start time.
         Process reused =
                 new ProcessBuilder("tail", "-f", "/dev/null", node.config().toString()).start();
         try {
             Instant start = stranger.toHandle().info().startInstant().orElseThrow();
             Files.writeString(node.pidFile(), stranger.pid() + "\n" + start + "\n");
-            assertThat(Tracked.find(node)).as("another command line").isEmpty();
+            assertThat(Tracked.find(node)).as("a different command line").isEmpty();
 
             Files.writeString(node.pidFile(), reused.pid() + "\n" + start.minusSeconds(60) + "\n");
-            assertThat(Tracked.find(node)).as("another start").isEmpty();
+            assertThat(Tracked.find(node)).as("a different start time").isEmpty();
             String ticks = ProcessStart.of(reused.pid());
             Files.writeString(node.pidFile(), reused.pid() + "\n" + start.minusSeconds(60) + "\n" + ticks + "\n");
-            assertThat(Tracked.find(node)).as("the clock was set meanwhile").isPresent();
+            assertThat(Tracked.find(node)).as("the same start ticks after the clock was changed").isPresent();
             Files.writeString(node.pidFile(), reused.pid() + "\n" + start + "\n1" + ticks + "\n");
-            assertThat(Tracked.find(node)).as("another start by ticks").isEmpty();
+            assertThat(Tracked.find(node)).as("different start ticks").isEmpty();
             assertThat(new NodeProcess(node, List.of("true")).kill(1_000)).isFalse();
             assertThat(reused.isAlive()).isTrue();
         } finally {

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests that a local node's readiness is detected even if it denies the status request. */
 @Timeout(60)
 class NodeStateTest {
     private static final MethodDescriptor<Empty, Int32Value> HEALTH = MethodDescriptor.<Empty, Int32Value>newBuilder()

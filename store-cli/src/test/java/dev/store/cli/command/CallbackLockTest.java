@@ -25,7 +25,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The client of the commands that stay, with the transport that they use; tests have Netty's too, which would go first. */
+/**
+ * Checks that the Java client does not deadlock when a callback waits for a lock that a caller holds. It uses the
+ * OkHttp transport, as the long-running commands do. The test class path also has Netty, which would otherwise take
+ * precedence.
+ */
 @Timeout(60)
 class CallbackLockTest {
     private final ManagedChannelProvider first = new OkHttpFirst();

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/** Tests the mapping of error codes to exit codes. */
 class ExitCodeTest {
     @ParameterizedTest
     @EnumSource

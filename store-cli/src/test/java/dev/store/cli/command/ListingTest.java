@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests that a listing prints the same rows as a table and as JSON. */
 class ListingTest {
     private record Disk(String name, long bytes, String note) {}
 

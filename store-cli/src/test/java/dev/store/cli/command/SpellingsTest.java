@@ -10,8 +10,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 import picocli.CommandLine;
 
+/** Checks that options and environment variables accept the shared formats of durations, addresses and lists. */
 class SpellingsTest {
-    /** The same table goes through the Java client, contents and the settings of a node. */
+    /** The tests of the Java client, of configuration content and of node settings use the same table. */
     @ParameterizedTest
     @CsvFileSource(files = "../store-api/src/test/resources/spellings.txt", delimiter = '|', quoteCharacter = '`')
     void optionsAndTheEnvironmentAreReadAsEverythingIs(String kind, String typed, String meaning) {

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the {@code store config} commands against a scripted member. */
 @Timeout(60)
 class ConfigCommandsTest {
     private static final ResponseHeader HEADER =

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests {@code store config export} and {@code store config import}. */
 @Timeout(60)
 class ConfigFolderTest {
     private static final ResponseHeader HEADER =
@@ -48,7 +49,7 @@ class ConfigFolderTest {
                 .build();
     }
 
-    /** Takes so many releases, tried ones included, and refuses the next. */
+    /** Starts a member that accepts this many releases, including dry runs, and rejects the next one. */
     private static ScriptedMember publishing(int releases) throws IOException {
         AtomicInteger left = new AtomicInteger(releases);
         return ScriptedMember.answering(unary(ConfigGrpc.getPublishMethod(), request -> {
@@ -155,7 +156,7 @@ class ConfigFolderTest {
         for (int i = 0; i < 130; i++) {
             Files.writeString(group.resolve("e" + i), "x");
         }
-        // Three are tried, one is published.
+        // The member accepts three dry runs and one real release.
         try (ScriptedMember member = publishing(4)) {
             CommandRun run = CommandRun.against(member.endpoint())
                     .run("config", "import", folder.resolve("in").toString());
@@ -197,7 +198,7 @@ class ConfigFolderTest {
                 .setDescription("words\n\"quoted\"")
                 .build();
         written.write(text);
-        // Would become the same file as the one before.
+        // This entry would get the same file name as the previous one.
         written.write(text.toBuilder()
                 .setKey(ConfigKey.newBuilder().setGroup("pay").setName("motd.txt"))
                 .build());

@@ -6,6 +6,7 @@ import dev.store.api.v1.ConfigType;
 import dev.store.cli.command.Percent;
 import org.junit.jupiter.api.Test;
 
+/** Tests the parsing of content types and percentages. */
 class ConfigTextTest {
     @Test
     void typesAndSharesAreReadInAnyForm() throws Exception {

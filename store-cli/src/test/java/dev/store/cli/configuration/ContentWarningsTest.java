@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the warnings about content that is valid but probably published by mistake. */
 @Timeout(60)
 class ContentWarningsTest {
     private static ScriptedMember member;

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Content reaches the cluster byte for byte, whichever way it comes; what it means there is decided by one reading of all. */
+/**
+ * Checks that content reaches the cluster byte for byte, whether it comes from an argument, a file, a pipe or an
+ * import.
+ */
 @Timeout(60)
 class WaysInTest {
     private static final List<String> CONTENTS = List.of(

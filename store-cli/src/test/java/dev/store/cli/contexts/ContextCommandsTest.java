@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Contexts are kept from command to command, and never show their tokens. */
+/** Tests that the {@code store context} commands persist contexts and never print their tokens. */
 class ContextCommandsTest {
     @TempDir
     Path folder;

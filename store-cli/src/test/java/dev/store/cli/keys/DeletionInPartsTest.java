@@ -25,7 +25,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A deletion at a member that deletes four keys at a time and shows five. */
+/** Tests batched deletes against a member that deletes at most four keys per request and lists five per page. */
 @Timeout(30)
 class DeletionInPartsTest {
     private static final int AT_ONCE = 4;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is written is read again without a YAML parser, and what people write is read all the same. */
+/** Tests the contexts file: the fast parser reads files that the CLI wrote, and the full parser reads edited files. */
 class KnownFileTest {
     @TempDir
     Path folder;

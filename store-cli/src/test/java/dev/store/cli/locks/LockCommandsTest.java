@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the lock commands, fencing options, and child processes that run under a lock. */
 @Timeout(60)
 class LockCommandsTest {
     private static final ResponseHeader HEADER =
@@ -246,7 +247,7 @@ class LockCommandsTest {
         assertThat(lock.unlocked).isDone();
     }
 
-    /** A lock without a cluster. */
+    /** A fake lock that needs no cluster. */
     private static final class GivenLock implements HeldLock {
         final CompletableFuture<StoreException> lost = new CompletableFuture<>();
         final CompletableFuture<Void> unlocked = new CompletableFuture<>();

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/** Tests the {@code store namespace} commands against a scripted member. */
 class NamespaceCommandsTest {
     private final List<SetQuotaRequest> set = new ArrayList<>();
     private ScriptedMember member;

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests the formatting of JSON, text and tables, and the detection of the terminal. */
 class PrintTest {
     private static final ByteString NO_TEXT = ByteString.copyFrom(new byte[] {(byte) 0xff, 'a', 0});
 

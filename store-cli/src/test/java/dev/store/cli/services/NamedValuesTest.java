@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
+/** Tests the parsing of {@code NAME=VALUE} options. */
 class NamedValuesTest {
     private static ServiceRegister parsed(String... options) {
         ServiceRegister command = new ServiceRegister(new CommandRun().context());

@@ -23,6 +23,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests {@code store snapshot save} against a scripted member. */
 class SnapshotSaveTest {
     @TempDir
     Path folder;

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the {@code store traffic} commands against a scripted member. */
 @Timeout(60)
 class TrafficCommandsTest {
     private static final String TWO =

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the parsers for the text and JSON forms of a transaction. */
 class TransactionFormsTest {
     private static final Txn EXPECTED = Txn.newBuilder()
             .addCompares(Compare.newBuilder()
