@@ -34,7 +34,7 @@
     <echo file="${layout}/lib/build-id" message="${build.id}&#10;"/>
   </target>
 
-  <!-- What only the packages contain: man pages, completion, license notices, and the Debian package's own files. -->
+  <!-- The files that only the packages contain: man pages, completion, license notices, and the Debian package's own files. -->
   <target name="documents" depends="manual,licenses,debian"/>
 
   <target name="manual">
@@ -63,7 +63,7 @@
     <xslt in="${build}/sbom.xml" style="${module}/src/build/third-party.xsl" out="${layout}/licenses/THIRD-PARTY.txt"/>
     <copy file="${build}/sbom.json" tofile="${layout}/licenses/sbom.cdx.json"/>
     <copy file="${checkout}/LICENSE" tofile="${layout}/licenses/Apache-2.0.txt"/>
-    <!-- The texts of libraries whose jars do not contain them. -->
+    <!-- The license texts of libraries whose jars do not contain them. -->
     <copy todir="${layout}/licenses">
       <fileset dir="${module}/src/licenses"/>
     </copy>

@@ -1,4 +1,4 @@
-# Builds an image from the unpacked tarball, in which this file lies: docker build -t store .
+# Builds an image from the unpacked tarball, which contains this file: docker build -t store .
 # The base image needs bash, glibc and a Java runtime of version 17 or newer.
 ARG BASE=eclipse-temurin:17-jre
 FROM ${BASE}

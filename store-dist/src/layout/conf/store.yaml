@@ -1,6 +1,6 @@
 # Settings of a Store node. `store server --help` lists all of them.
 #
-# As it is, this file starts a cluster of one node that only this machine can reach. For a cluster of three, edit it
+# Unchanged, this file starts a cluster of one node that only this machine can reach. For a cluster of three, edit it
 # before the first start: a node keeps the name and the cluster that it was first started with.
 node:
   name: n1

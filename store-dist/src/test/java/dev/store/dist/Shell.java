@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Runs the {@code store} command of the installation layout in a directory of its own. */
+/** Runs the {@code store} command of the installation layout in a separate working directory. */
 final class Shell {
     private static final Path STORE = Path.of("target/store/bin/store").toAbsolutePath();
 

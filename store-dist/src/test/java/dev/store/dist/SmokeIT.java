@@ -88,7 +88,7 @@ class SmokeIT {
         }
     }
 
-    /** The first of {@link #PORTS} free ports, in a range that the tests of other modules do not use at the same time. */
+    /** Returns the first of {@link #PORTS} consecutive free ports, in a range that other modules' tests do not use. */
     private static int freePorts() {
         return IntStream.iterate(30_000, base -> base < 31_000, base -> base + PORTS)
                 .filter(base -> IntStream.range(base, base + PORTS).allMatch(SmokeIT::isFree))
