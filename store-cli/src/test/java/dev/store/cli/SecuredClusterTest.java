@@ -130,7 +130,9 @@ class SecuredClusterTest {
             assertThat(again.exitCode()).as(again.err()).isEqualTo(ExitCode.OK);
             assertThat(again.err()).as("the warning appears only once a day").isEmpty();
             assertThat(run(other).run("get", "k").exitCode()).isEqualTo(ExitCode.NO);
-            assertThat(other.proofs()).as("the token is not sent to other members").containsExactly("null");
+            assertThat(other.proofs())
+                    .as("the token is not sent to other members")
+                    .containsExactly("null");
         }
     }
 

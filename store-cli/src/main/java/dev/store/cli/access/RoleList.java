@@ -19,7 +19,9 @@ final class RoleList extends CallCommand {
             .text("ROLE", "name", AccessRole::getName)
             .cell("BUILT IN", role -> role.getBuiltIn() ? "yes" : "no")
             .field((json, role) -> json.field("built_in", role.getBuiltIn()))
-            .cell("PERMISSIONS", role -> role.getGrantsList().stream().map(Grants::text).collect(Collectors.joining("; ")))
+            .cell(
+                    "PERMISSIONS",
+                    role -> role.getGrantsList().stream().map(Grants::text).collect(Collectors.joining("; ")))
             .flexible()
             .field((json, role) -> Grants.write(json, "grants", role.getGrantsList()));
 

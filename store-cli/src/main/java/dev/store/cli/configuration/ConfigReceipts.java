@@ -18,9 +18,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "receipts",
         header = "Show the rollout status of an entry: which subscriber runs which version.",
-        description = "TARGET is the version that the subscriber should run, SENT the version last sent to it, and RUNNING the"
-                + " version that it has acknowledged. The command queries all members. The exit code is 1 if a"
-                + " subscriber is behind or a member does not respond.")
+        description =
+                "TARGET is the version that the subscriber should run, SENT the version last sent to it, and RUNNING the"
+                        + " version that it has acknowledged. The command queries all members. The exit code is 1 if a"
+                        + " subscriber is behind or a member does not respond.")
 final class ConfigReceipts extends CallCommand {
     private static final Columns<ConfigReceipt> COLUMNS = new Columns<ConfigReceipt>()
             .text("INSTANCE", "instance", receipt -> receipt.getInstance().getId())

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  store snapshot save backup.store",
             "  store snapshot save backup.store --endpoints 127.0.0.1:7410   from that member",
-            "  store snapshot save rescue.store --stale                        after a permanent loss of quorum"
+            "  store snapshot save rescue.store --stale                      after a permanent loss of quorum"
         })
 final class SnapshotSave extends CallCommand {
     private static final long SILENCE_MILLIS = 30_000;

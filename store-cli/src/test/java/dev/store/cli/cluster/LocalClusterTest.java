@@ -176,7 +176,9 @@ class LocalClusterTest {
             assertThat(Tracked.find(node)).as("a different start time").isEmpty();
             String ticks = ProcessStart.of(reused.pid());
             Files.writeString(node.pidFile(), reused.pid() + "\n" + start.minusSeconds(60) + "\n" + ticks + "\n");
-            assertThat(Tracked.find(node)).as("the same start ticks after the clock was changed").isPresent();
+            assertThat(Tracked.find(node))
+                    .as("the same start ticks after the clock was changed")
+                    .isPresent();
             Files.writeString(node.pidFile(), reused.pid() + "\n" + start + "\n1" + ticks + "\n");
             assertThat(Tracked.find(node)).as("different start ticks").isEmpty();
             assertThat(new NodeProcess(node, List.of("true")).kill(1_000)).isFalse();
