@@ -1,5 +1,6 @@
 package dev.store.cli;
 
+import dev.store.api.internal.EditDistance;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -47,36 +48,15 @@ final class Suggestions {
                         ? command.optionsMap().keySet()
                         : command.subcommands().keySet());
         int most = Math.max(1, typed.length() / 3);
-        names.removeIf(name -> distance(typed, name) > most && !(typed.length() > 2 && name.startsWith(typed)));
-        names.sort(
-                Comparator.<String>comparingInt(name -> distance(typed, name)).thenComparing(name -> name));
+        names.removeIf(
+                name -> EditDistance.between(typed, name) > most && !(typed.length() > 2 && name.startsWith(typed)));
+        names.sort(Comparator.<String>comparingInt(name -> EditDistance.between(typed, name))
+                .thenComparing(name -> name));
         return names.isEmpty()
                 ? names
                 : names.stream()
-                        .filter(name -> distance(typed, name) == distance(typed, names.get(0)))
+                        .filter(name -> EditDistance.between(typed, name) == EditDistance.between(typed, names.get(0)))
                         .limit(2)
                         .toList();
-    }
-
-    /**
-     * Returns the Damerau-Levenshtein distance: the number of substitutions, deletions, insertions and adjacent
-     * transpositions.
-     */
-    static int distance(String a, String b) {
-        int[][] least = new int[a.length() + 1][b.length() + 1];
-        for (int i = 0; i <= a.length(); i++) {
-            for (int j = 0; j <= b.length(); j++) {
-                if (i == 0 || j == 0) {
-                    least[i][j] = i + j;
-                    continue;
-                }
-                int wrong = a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1;
-                least[i][j] = Math.min(least[i - 1][j - 1] + wrong, 1 + Math.min(least[i - 1][j], least[i][j - 1]));
-                if (i > 1 && j > 1 && a.charAt(i - 1) == b.charAt(j - 2) && a.charAt(i - 2) == b.charAt(j - 1)) {
-                    least[i][j] = Math.min(least[i][j], least[i - 2][j - 2] + 1);
-                }
-            }
-        }
-        return least[a.length()][b.length()];
     }
 }

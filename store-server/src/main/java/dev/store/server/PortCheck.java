@@ -1,5 +1,6 @@
 package dev.store.server;
 
+import dev.store.api.internal.PortOwner;
 import dev.store.server.settings.Endpoint;
 import java.io.IOException;
 import java.net.BindException;
@@ -29,7 +30,17 @@ final class PortCheck {
         } catch (UnknownHostException e) {
             throw failure(key, endpoint, "the host is not known (expected: an address of this machine)", e);
         } catch (BindException e) {
-            throw failure(key, endpoint, reason(key, e, "the port is in use" + PortOwner.describe(endpoint.port())), e);
+            throw failure(
+                    key,
+                    endpoint,
+                    reason(
+                            key,
+                            e,
+                            "the port is in use"
+                                    + PortOwner.of(endpoint.port())
+                                            .map(owner -> " by process " + owner.pid() + " (" + owner.name() + ")")
+                                            .orElse("")),
+                    e);
         } catch (IOException e) {
             throw failure(key, endpoint, e.toString(), e);
         }

@@ -1,5 +1,6 @@
 package dev.store.bench.cluster;
 
+import dev.store.api.internal.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,9 +1,6 @@
 package dev.store.jepsen.cluster;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import dev.store.api.internal.FreePorts;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -27,22 +24,11 @@ public final class Ports {
     public static synchronized int free() {
         for (int i = 0; i < TRIES; i++) {
             int port = ThreadLocalRandom.current().nextInt(FIRST, LAST + 1);
-            if (!TAKEN.contains(port) && isFree(port)) {
+            if (!TAKEN.contains(port) && FreePorts.isFree(port)) {
                 TAKEN.add(port);
                 return port;
             }
         }
         throw new RigException("no free port among " + FIRST + " to " + LAST + " in " + TRIES + " tries");
-    }
-
-    /** Whether a server could listen there. */
-    static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.store.jepsen.cluster;
 
+import dev.store.api.internal.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -100,7 +101,7 @@ public final class StoreCommand {
             int base = Ports.free();
             boolean free = true;
             for (int port = base; free && port < base + 30; port++) {
-                free = Ports.isFree(port);
+                free = FreePorts.isFree(port);
             }
             if (free) {
                 return base;

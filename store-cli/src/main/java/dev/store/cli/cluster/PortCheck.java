@@ -1,5 +1,6 @@
 package dev.store.cli.cluster;
 
+import dev.store.api.internal.PortOwner;
 import dev.store.cli.command.ExitCode;
 import dev.store.cli.command.LocalFailure;
 import java.io.IOException;
@@ -9,6 +10,8 @@ import java.net.ServerSocket;
 
 /** Checks that a node's ports are free before the node is started. */
 final class PortCheck {
+    private static final int MAX_COMMAND_CHARACTERS = 60;
+
     private PortCheck() {}
 
     static void requireFree(LocalNode node) {
@@ -22,7 +25,7 @@ final class PortCheck {
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         } catch (IOException e) {
-            String owner = PortOwner.describe(port);
+            String owner = PortOwner.of(port).map(PortCheck::describe).orElse("");
             throw new LocalFailure(
                     "PORT_IN_USE",
                     "port " + port + ", which " + node.name() + " needs " + what + ", is in use"
@@ -30,5 +33,13 @@ final class PortCheck {
                     "Stop the process that uses the port, or start the cluster on other ports with --base-port.",
                     ExitCode.CONFLICT);
         }
+    }
+
+    private static String describe(PortOwner owner) {
+        String command = owner.command();
+        String shortened = command.length() <= MAX_COMMAND_CHARACTERS
+                ? command
+                : command.substring(0, MAX_COMMAND_CHARACTERS) + "…";
+        return "process " + owner.pid() + " (" + shortened + ")";
     }
 }

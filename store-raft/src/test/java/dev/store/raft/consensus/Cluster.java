@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
+import dev.store.api.internal.FreePorts;
 import dev.store.api.v1.LogFigures;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.ReadConsistency;
@@ -17,9 +18,6 @@ import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +43,6 @@ import org.apache.ratis.util.ExitUtils;
 public final class Cluster implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofSeconds(20);
 
-    private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final AtomicInteger NEXT_PORT = new AtomicInteger(1_000
             + 1_000 * Integer.getInteger("test.fork", 1)
             + ThreadLocalRandom.current().nextInt(300));
@@ -307,13 +304,7 @@ public final class Cluster implements AutoCloseable {
      * connections, and in this JVM's part of it, so that a member that is started again finds its port free.
      */
     static int freePort() {
-        while (true) {
-            try (ServerSocket socket = new ServerSocket(NEXT_PORT.getAndIncrement(), 1, LOOPBACK)) {
-                return socket.getLocalPort();
-            } catch (IOException e) {
-                // Somebody else listens there; the next one, then.
-            }
-        }
+        return FreePorts.next(NEXT_PORT::getAndIncrement);
     }
 
     @Override

@@ -3,28 +3,35 @@ package dev.store.server.settings;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.regex.Pattern;
 
 /**
- * IP addresses that start with the same bits.
+ * A range of IP addresses in CIDR notation.
  *
- * @param network address whose first bits count
- * @param bits how many
+ * @param network an address of the range
+ * @param bits the prefix length
  */
 public record AddressRange(InetAddress network, int bits) {
+    /** The JDK accepts any number of leading zeros, and stored canary rules may have them. Netty's parser does not. */
+    private static final Pattern LEADING_ZEROS = Pattern.compile("(?<![0-9a-fA-F])0+(?=[0-9a-fA-F])");
+
+    private static final int IPV4_MAPPED_PREFIX_BITS = 96;
+
     /**
-     * Reads {@code 10.0.0.0/8} or a single address.
+     * Parses {@code 10.0.0.0/8} or a single address. Host names are never resolved.
      *
-     * @throws IllegalArgumentException whose message says what was expected
+     * @throws IllegalArgumentException with the expected form as its message
      */
-    static AddressRange parse(String text) {
+    public static AddressRange parse(String text) {
         int slash = text.indexOf('/');
         String address = slash < 0 ? text : text.substring(0, slash);
-        byte[] bytes = NetUtil.createByteArrayFromIpAddressString(address);
+        byte[] bytes = NetUtil.createByteArrayFromIpAddressString(
+                LEADING_ZEROS.matcher(address).replaceAll(""));
         if (bytes == null) {
             throw new IllegalArgumentException("IP addresses, or ranges such as 10.0.0.0/8 and fd00::/8");
         }
-        int most = bytes.length * 8;
-        int bits = most;
+        int maxBits = bytes.length * 8;
+        int bits = maxBits;
         if (slash >= 0) {
             try {
                 bits = Integer.parseInt(text.substring(slash + 1));
@@ -32,26 +39,35 @@ public record AddressRange(InetAddress network, int bits) {
                 throw new IllegalArgumentException("a number of bits after '/'", e);
             }
         }
-        if (bits < 0 || bits > most) {
-            throw new IllegalArgumentException("0 to " + most + " bits after '/'");
+        if (bits < 0 || bits > maxBits) {
+            throw new IllegalArgumentException("0 to " + maxBits + " bits after '/'");
         }
         try {
-            return new AddressRange(InetAddress.getByAddress(bytes), bits);
+            InetAddress network = InetAddress.getByAddress(bytes);
+            // The JDK turns an IPv4-mapped address such as ::ffff:10.0.0.1 into its IPv4 form.
+            if (bits > 8 * network.getAddress().length) {
+                bits = bits >= IPV4_MAPPED_PREFIX_BITS ? bits - IPV4_MAPPED_PREFIX_BITS : 32;
+            }
+            return new AddressRange(network, bits);
         } catch (UnknownHostException e) {
             throw new IllegalArgumentException("an IP address", e);
         }
     }
 
-    /** Whether an address lies in the range; an IPv4 address lies in no range of IPv6 addresses. */
+    /** Whether the range contains an address. An IPv6 range contains no IPv4 address. */
     public boolean contains(InetAddress address) {
-        byte[] mine = network.getAddress();
-        byte[] other = address.getAddress();
-        if (mine.length != other.length) {
+        return contains(address.getAddress());
+    }
+
+    /** Like {@link #contains(InetAddress)}, for the bytes of an address. */
+    public boolean contains(byte[] address) {
+        byte[] prefix = network.getAddress();
+        if (prefix.length != address.length) {
             return false;
         }
         for (int bit = 0; bit < bits; bit++) {
             int mask = 0x80 >>> (bit % 8);
-            if ((mine[bit / 8] & mask) != (other[bit / 8] & mask)) {
+            if ((prefix[bit / 8] & mask) != (address[bit / 8] & mask)) {
                 return false;
             }
         }

@@ -1,5 +1,6 @@
 package dev.store.server.settings;
 
+import dev.store.api.internal.EditDistance;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Locale;
@@ -22,24 +23,6 @@ public final class Suggestion {
         String plain = candidate.toLowerCase(Locale.ROOT);
         String lastPart = plain.substring(plain.lastIndexOf('.') + 1);
         // "names" for "node.name": a forgotten section counts as one mistake.
-        return Math.min(distance(wanted, plain), 1 + distance(wanted, lastPart));
-    }
-
-    /** Levenshtein distance: insertions, deletions and replacements that make one text of the other. */
-    private static int distance(String a, String b) {
-        int[] row = new int[b.length() + 1];
-        for (int j = 0; j <= b.length(); j++) {
-            row[j] = j;
-        }
-        for (int i = 1; i <= a.length(); i++) {
-            int diagonal = row[0];
-            row[0] = i;
-            for (int j = 1; j <= b.length(); j++) {
-                int replaced = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.min(replaced, 1 + Math.min(row[j], row[j - 1]));
-            }
-        }
-        return row[b.length()];
+        return Math.min(EditDistance.between(wanted, plain), 1 + EditDistance.between(wanted, lastPart));
     }
 }

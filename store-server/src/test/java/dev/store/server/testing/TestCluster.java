@@ -1,5 +1,6 @@
 package dev.store.server.testing;
 
+import dev.store.api.internal.FreePorts;
 import dev.store.api.v1.ClusterGrpc;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.KVGrpc;
@@ -16,8 +17,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +38,6 @@ public final class TestCluster implements AutoCloseable {
     public static final String OWN_PORT = "own port";
 
     private static final int MAX_ANSWER_BYTES = 64 << 20;
-    private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final AtomicInteger NEXT_PORT = new AtomicInteger(10_000
             + 2_000 * Integer.getInteger("test.fork", 1)
             + ThreadLocalRandom.current().nextInt(300));
@@ -291,13 +289,7 @@ public final class TestCluster implements AutoCloseable {
      * connections, and in this JVM's part of it, so that a member that is started again finds its port free.
      */
     public static int freePort() {
-        while (true) {
-            try (ServerSocket socket = new ServerSocket(NEXT_PORT.getAndIncrement(), 1, LOOPBACK)) {
-                return socket.getLocalPort();
-            } catch (IOException e) {
-                // Somebody else listens there; the next one, then.
-            }
-        }
+        return FreePorts.next(NEXT_PORT::getAndIncrement);
     }
 
     /** One server and a connection to it. */

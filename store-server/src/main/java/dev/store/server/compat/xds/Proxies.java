@@ -3,11 +3,9 @@ package dev.store.server.compat.xds;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.server.compat.xds.ResourceName.Place;
-import dev.store.server.core.grpc.SerialTask;
+import dev.store.server.core.records.ChangeFanOut;
 import dev.store.server.core.records.KnownServices;
 import dev.store.server.core.traffic.TrafficPolicies;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -30,16 +28,14 @@ final class Proxies implements KnownServices.Changes, TrafficPolicies.Listener {
     }
 
     private final Outline outline;
-    private final SerialTask notifier;
-    private final Map<Place, Set<Follower>> followers = new ConcurrentHashMap<>();
+    private final ChangeFanOut<Place, Follower> followers;
     private final Set<ProxyStream<?, ?>> all = ConcurrentHashMap.newKeySet();
 
-    /** The changed services, and for each whether its policy has changed. */
-    private final Map<Place, Boolean> changed = new ConcurrentHashMap<>();
+    /** The changed services whose traffic policy is among the changes. */
+    private final Set<Place> changedPolicies = ConcurrentHashMap.newKeySet();
 
     private final AtomicLong resources = new AtomicLong();
     private final long most;
-    private volatile boolean allChanged;
 
     /**
      * Creates the registry.
@@ -57,7 +53,7 @@ final class Proxies implements KnownServices.Changes, TrafficPolicies.Listener {
      */
     Proxies(Outline outline, Executor executor, long most) {
         this.outline = outline;
-        this.notifier = new SerialTask(executor, this::tell);
+        this.followers = new ChangeFanOut<>(executor, this::dispatch, this::dispatchAll);
         this.most = most;
     }
 
@@ -78,34 +74,30 @@ final class Proxies implements KnownServices.Changes, TrafficPolicies.Listener {
 
     private void note(Place place, boolean steered) {
         if (!all.isEmpty()) {
-            changed.merge(place, steered, Boolean::logicalOr);
-            notifier.schedule();
+            if (steered) {
+                changedPolicies.add(place);
+            }
+            followers.changed(place);
         }
     }
 
     @Override
     public void replaced() {
         if (!all.isEmpty()) {
-            allChanged = true;
-            notifier.schedule();
+            followers.allChanged();
         }
     }
 
-    private void tell() {
-        if (allChanged) {
-            allChanged = false;
-            outline.replaced();
-            all.forEach(ProxyStream::allChanged);
-        }
-        for (Place place : List.copyOf(changed.keySet())) {
-            // Removed before notifying, so that a later change causes another notification.
-            boolean steered = Boolean.TRUE.equals(changed.remove(place));
-            followers.getOrDefault(place, Set.of()).forEach(Follower::changed);
-            if (outline.changed(place, steered)) {
-                followers
-                        .getOrDefault(new Place(place.namespace(), ""), Set.of())
-                        .forEach(Follower::changed);
-            }
+    private void dispatchAll() {
+        outline.replaced();
+        all.forEach(ProxyStream::allChanged);
+    }
+
+    private void dispatch(Place place) {
+        boolean policyChanged = changedPolicies.remove(place);
+        followers.subscribers(place).forEach(Follower::changed);
+        if (outline.changed(place, policyChanged)) {
+            followers.subscribers(new Place(place.namespace(), "")).forEach(Follower::changed);
         }
     }
 
@@ -118,29 +110,24 @@ final class Proxies implements KnownServices.Changes, TrafficPolicies.Listener {
     }
 
     void follow(Place place, Follower follower) {
-        followers.compute(place, (key, present) -> {
-            if (present == null && place.service().isEmpty()) {
+        followers.subscribe(place, follower, () -> {
+            if (place.service().isEmpty()) {
                 outline.follow(place.namespace());
             }
-            Set<Follower> set = present == null ? ConcurrentHashMap.newKeySet(1) : present;
-            set.add(follower);
-            return set;
         });
     }
 
     void leave(Place place, Follower follower) {
-        followers.computeIfPresent(place, (key, set) -> {
-            set.remove(follower);
-            if (set.isEmpty() && place.service().isEmpty()) {
+        followers.unsubscribe(place, follower, () -> {
+            if (place.service().isEmpty()) {
                 outline.leave(place.namespace());
             }
-            return set.isEmpty() ? null : set;
         });
     }
 
     /** Whether any client subscribes to the service. */
     boolean isFollowed(Place place) {
-        return followers.containsKey(place);
+        return !followers.subscribers(place).isEmpty();
     }
 
     /** Adds to the number of subscriptions, or subtracts from it; fails if the total would exceed the limit. */

@@ -18,12 +18,12 @@ import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.raft.access.Demand;
 import dev.store.raft.access.NameSpan;
-import dev.store.server.compat.xds.ClientSurvey.Answer;
 import dev.store.server.core.grpc.Gate;
 import dev.store.server.core.grpc.Headers;
 import dev.store.server.core.grpc.ReadFilter;
 import dev.store.server.core.grpc.Rule;
 import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.core.peer.ClusterSurvey.Result;
 import dev.store.server.core.peer.v1.LocalClientsResponse;
 import dev.store.server.core.peer.v1.LocalDumpResponse;
 import io.grpc.BindableService;
@@ -78,14 +78,14 @@ final class XdsService implements BindableService {
                 .thenApply(answers -> merged(answers, limit));
     }
 
-    private ListXdsClientsResponse merged(List<Answer<LocalClientsResponse>> answers, int limit) {
+    private ListXdsClientsResponse merged(List<Result<LocalClientsResponse>> answers, int limit) {
         ListXdsClientsResponse.Builder response =
                 ListXdsClientsResponse.newBuilder().setHeader(headers.now());
         List<XdsClient> clients = new ArrayList<>();
-        for (Answer<LocalClientsResponse> answer : answers) {
-            LocalClientsResponse said = answer.said();
+        for (Result<LocalClientsResponse> answer : answers) {
+            LocalClientsResponse said = answer.response();
             if (said == null) {
-                response.addSilentMembers(answer.member());
+                response.addSilentMembers(answer.member().name());
             } else {
                 clients.addAll(said.getClientsList());
                 response.setMore(response.getMore() || said.getMore());
@@ -111,9 +111,9 @@ final class XdsService implements BindableService {
     }
 
     /** A client may be connected to several members, which all send it the same resources. */
-    private static LocalDumpResponse firstWithResources(List<Answer<LocalDumpResponse>> answers) {
-        for (Answer<LocalDumpResponse> answer : answers) {
-            LocalDumpResponse said = answer.said();
+    private static LocalDumpResponse firstWithResources(List<Result<LocalDumpResponse>> answers) {
+        for (Result<LocalDumpResponse> answer : answers) {
+            LocalDumpResponse said = answer.response();
             if (said != null && said.getResourcesCount() > 0) {
                 return said;
             }

@@ -13,9 +13,11 @@ import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.server.core.grpc.Reads;
+import dev.store.server.core.records.OptimisticRetry;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.Records;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -83,10 +85,16 @@ public final class Accounts {
      * @param plan adds the writes to the draft, or throws; may be called several times
      */
     public CompletableFuture<Changed> change(Caller caller, Consumer<AccountDraft> plan) {
-        return attempt(caller, plan, ATTEMPTS);
+        Steps steps = new Steps();
+        return OptimisticRetry.run(
+                1 + ATTEMPTS,
+                steps.then((Integer number) -> attempt(caller, plan))::apply,
+                () -> new StoreException(
+                        ErrorCode.OVERLOADED,
+                        "too many concurrent changes to the same user, role or token; try again"));
     }
 
-    private CompletableFuture<Changed> attempt(Caller caller, Consumer<AccountDraft> plan, int left) {
+    private CompletableFuture<Optional<Changed>> attempt(Caller caller, Consumer<AccountDraft> plan) {
         Steps steps = new Steps();
         return reads.large(ReadOptions.getDefaultInstance(), view -> {
                     AccountDraft draft = new AccountDraft(view, caller);
@@ -96,19 +104,9 @@ public final class Accounts {
                 .thenCompose(steps.then(planned -> planned.known == null
                         ? demandLevel(LOOKS).thenCompose(steps.then(known -> records.commit(planned.command)))
                         : CompletableFuture.completedFuture(planned.known)))
-                .thenCompose(steps.then(result -> {
-                    TxnResult txn = result.getTxn();
-                    if (txn.getSucceeded()) {
-                        return CompletableFuture.completedFuture(new Changed(result.getRevision(), shown(txn)));
-                    }
-                    if (left == 0) {
-                        throw new StoreException(
-                                ErrorCode.OVERLOADED,
-                                "others change the same user, role or token all the time (expected: a moment without; try"
-                                        + " again)");
-                    }
-                    return attempt(caller, plan, left - 1);
-                }));
+                .thenApply(result -> result.getTxn().getSucceeded()
+                        ? Optional.of(new Changed(result.getRevision(), shown(result.getTxn())))
+                        : Optional.empty());
     }
 
     /**

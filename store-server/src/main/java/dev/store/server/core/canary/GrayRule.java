@@ -1,6 +1,7 @@
 package dev.store.server.core.canary;
 
 import dev.store.api.v1.ConfigGrayRule;
+import dev.store.server.settings.AddressRange;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
@@ -19,7 +20,7 @@ public final class GrayRule {
     public GrayRule(String namespace, String entry, ConfigGrayRule rule) {
         instances = new HashSet<>(rule.getInstancesList());
         labels = Map.copyOf(rule.getLabelsMap());
-        ranges = rule.getCidrsList().stream().map(AddressRange::parse).toList();
+        ranges = rule.getCidrsList().stream().map(CanaryAddresses::range).toList();
         percent = rule.getPercent();
         // The entry name salts the hash, so that different entries get different canary instances.
         salt = namespace + "/" + entry + "/";

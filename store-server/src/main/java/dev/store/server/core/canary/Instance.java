@@ -24,7 +24,7 @@ public record Instance(String id, byte @Nullable [] address, Map<String, String>
         String literal = said.getAddress().isEmpty() ? connectionAddress : said.getAddress();
         return new Instance(
                 said.getId(),
-                literal.isEmpty() ? null : AddressRange.address("instance.address", literal),
+                literal.isEmpty() ? null : CanaryAddresses.address("instance.address", literal),
                 Map.copyOf(said.getLabelsMap()));
     }
 

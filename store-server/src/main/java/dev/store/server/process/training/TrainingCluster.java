@@ -1,5 +1,6 @@
 package dev.store.server.process.training;
 
+import dev.store.api.internal.FreePorts;
 import dev.store.api.v1.MemberRole;
 import dev.store.server.ServerMain;
 import dev.store.server.StoreServer;

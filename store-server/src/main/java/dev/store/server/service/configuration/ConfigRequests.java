@@ -10,7 +10,7 @@ import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigRetention;
 import dev.store.api.v1.ConfigSubscription;
 import dev.store.raft.keyspace.Requests;
-import dev.store.server.core.canary.AddressRange;
+import dev.store.server.core.canary.CanaryAddresses;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -167,7 +167,7 @@ final class ConfigRequests {
         printable("instance.id", instance.getId());
         labels(instance.getLabelsMap());
         if (!instance.getAddress().isEmpty()) {
-            AddressRange.address("instance.address", instance.getAddress());
+            CanaryAddresses.address("instance.address", instance.getAddress());
         }
     }
 
@@ -192,7 +192,7 @@ final class ConfigRequests {
             }
             printable("rule.instances", id);
         });
-        rule.getCidrsList().forEach(AddressRange::parse);
+        rule.getCidrsList().forEach(CanaryAddresses::range);
     }
 
     static void retention(ConfigRetention retention) {

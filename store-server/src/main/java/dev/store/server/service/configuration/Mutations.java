@@ -8,6 +8,7 @@ import dev.store.raft.Caller;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.CommandResult;
+import dev.store.server.core.records.OptimisticRetry;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.Records;
 import java.util.Objects;
@@ -69,7 +70,13 @@ final class Mutations {
 
     /** Runs a write on behalf of a caller. */
     <T> CompletableFuture<T> run(Caller caller, Change<T> change) {
-        return new Run<>(caller, change).attempt(1, false, AS_IT_IS);
+        return OptimisticRetry.run(
+                MAX_ATTEMPTS,
+                new Run<>(caller, change)::attempt,
+                () -> new StoreException(
+                        ErrorCode.OVERLOADED,
+                        "attempts: " + MAX_ATTEMPTS
+                                + " (expected: fewer changes of the same entries at the same time)"));
     }
 
     /** Completes when this member's views show a revision, or when the wait for that has timed out. */
@@ -81,20 +88,31 @@ final class Mutations {
     private final class Run<T> {
         private final Caller caller;
         private final Change<T> change;
+        /** The revision of the last conflict, which the next attempt waits for. */
+        private volatile long conflictRevision;
 
         Run(Caller caller, Change<T> change) {
             this.caller = caller;
             this.change = change;
         }
 
+        CompletableFuture<Optional<T>> attempt(int number) {
+            if (number == 1) {
+                return attempt(false, AS_IT_IS);
+            }
+            ReadOptions caughtUp =
+                    AS_IT_IS.toBuilder().setAtLeastRevision(conflictRevision).build();
+            return pause(number - 1).thenCompose(done -> attempt(true, caughtUp));
+        }
+
         /** A request is rejected, or found to change nothing, only on the basis of a fresh view. */
-        CompletableFuture<T> attempt(int number, boolean fresh, ReadOptions freshness) {
+        private CompletableFuture<Optional<T>> attempt(boolean fresh, ReadOptions freshness) {
             return records.fresh(freshness).thenCompose(this::planAt).thenCompose(planned -> {
                 if (planned.command() != null) {
-                    return propose(number, planned.command());
+                    return propose(planned.command());
                 }
                 if (!fresh) {
-                    return attempt(number, true, ReadOptions.getDefaultInstance());
+                    return attempt(true, ReadOptions.getDefaultInstance());
                 }
                 StoreException failure = planned.failure();
                 if (failure != null && !dependsOnState(failure.code())) {
@@ -102,10 +120,11 @@ final class Mutations {
                 }
                 return earlier().thenCompose(answer -> {
                     if (answer.isPresent()) {
-                        return CompletableFuture.completedFuture(answer.get());
+                        return CompletableFuture.completedFuture(answer);
                     }
                     return failure == null
-                            ? CompletableFuture.completedFuture(Objects.requireNonNull(planned.unchanged()))
+                            ? CompletableFuture.completedFuture(
+                                    Optional.of(Objects.requireNonNull(planned.unchanged())))
                             : CompletableFuture.failedFuture(failure);
                 });
             });
@@ -132,21 +151,10 @@ final class Mutations {
             });
         }
 
-        private CompletableFuture<T> propose(int number, RecordCommand command) {
-            return records.commit(command.build()).thenCompose(result -> {
-                if (result.getTxn().getSucceeded()) {
-                    return CompletableFuture.completedFuture(change.answer(result));
-                }
-                if (number == MAX_ATTEMPTS) {
-                    return CompletableFuture.failedFuture(new StoreException(
-                            ErrorCode.OVERLOADED,
-                            "attempts: " + number + " (expected: fewer changes of the same entries at the same time)"));
-                }
-                ReadOptions caughtUp = ReadOptions.newBuilder()
-                        .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-                        .setAtLeastRevision(result.getRevision())
-                        .build();
-                return pause(number).thenCompose(done -> attempt(number + 1, true, caughtUp));
+        private CompletableFuture<Optional<T>> propose(RecordCommand command) {
+            return records.commit(command.build()).thenApply(result -> {
+                conflictRevision = result.getRevision();
+                return result.getTxn().getSucceeded() ? Optional.of(change.answer(result)) : Optional.empty();
             });
         }
 

@@ -1,8 +1,5 @@
 package dev.store.server.service.configuration;
 
-import com.google.common.util.concurrent.FutureCallback;
-import com.google.common.util.concurrent.Futures;
-import com.google.common.util.concurrent.MoreExecutors;
 import dev.store.api.v1.ConfigReceipt;
 import dev.store.api.v1.ConfigReceiptsRequest;
 import dev.store.api.v1.ConfigReceiptsResponse;
@@ -10,10 +7,9 @@ import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
-import dev.store.raft.ReplicaInfo;
-import dev.store.raft.ReplicaInfo.MemberAddress;
 import dev.store.server.core.grpc.Headers;
 import dev.store.server.core.grpc.Replies;
+import dev.store.server.core.peer.ClusterSurvey;
 import dev.store.server.core.peer.v1.ConfigPeerGrpc;
 import dev.store.server.core.peer.v1.LocalReceiptsRequest;
 import dev.store.server.core.peer.v1.LocalReceiptsResponse;
@@ -27,7 +23,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** Collects the rollout status of an entry from all members in parallel: which subscriber runs which version. */
 final class ReceiptSurvey extends ConfigPeerGrpc.ConfigPeerImplBase {
@@ -68,14 +63,15 @@ final class ReceiptSurvey extends ConfigPeerGrpc.ConfigPeerImplBase {
                     .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
                     .setAtLeastRevision(request.getAtLeastRevision())
                     .build();
-            return records.fresh(caughtUp).thenApply(revision -> LocalReceiptsResponse.newBuilder()
-                    .addAllReceipts(local(name))
-                    .build());
+            return records.fresh(caughtUp).thenApply(revision -> local(name));
         });
     }
 
-    private List<ConfigReceipt> local(EntryName name) {
-        return subscriptions.receipts(name, view.entry(name), replica.info().name());
+    private LocalReceiptsResponse local(EntryName name) {
+        return LocalReceiptsResponse.newBuilder()
+                .addAllReceipts(subscriptions.receipts(
+                        name, view.entry(name), replica.info().name()))
+                .build();
     }
 
     /** The receipts of all members that answer, and the names of the others. */
@@ -88,27 +84,26 @@ final class ReceiptSurvey extends ConfigPeerGrpc.ConfigPeerImplBase {
 
     private CompletableFuture<ConfigReceiptsResponse> all(
             EntryName name, ConfigReceiptsRequest request, long revision, Headers headers) {
-        ReplicaInfo info = replica.info();
-        List<CompletableFuture<Answer>> answers = new ArrayList<>();
-        for (MemberAddress member : info.members()) {
-            answers.add(
-                    member.name().equals(info.name())
-                            ? CompletableFuture.completedFuture(new Answer(member.name(), local(name)))
-                            : ask(member, request, revision));
-        }
-        return CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]))
-                .thenApply(done -> {
+        LocalReceiptsRequest forwarded = LocalReceiptsRequest.newBuilder()
+                .setEntry(request)
+                .setAtLeastRevision(revision)
+                .build();
+        return ClusterSurvey.all(replica.info(), () -> local(name), member -> ConfigPeerGrpc.newFutureStub(
+                                others.apply(member.clientEndpoint()))
+                        .withDeadlineAfter(patience.toNanos(), TimeUnit.NANOSECONDS)
+                        .localReceipts(forwarded))
+                .thenApply(results -> {
                     ConfigReceiptsResponse.Builder response =
                             ConfigReceiptsResponse.newBuilder().setHeader(headers.at(revision));
                     EntryState state = view.entry(name);
                     response.setGrayVersion(state == null ? 0 : state.record().getGrayVersion());
                     List<ConfigReceipt> receipts = new ArrayList<>();
-                    for (CompletableFuture<Answer> future : answers) {
-                        Answer answer = future.join();
-                        if (answer.receipts == null) {
-                            response.addSilentMembers(answer.member);
+                    for (ClusterSurvey.Result<LocalReceiptsResponse> result : results) {
+                        LocalReceiptsResponse reported = result.response();
+                        if (reported == null) {
+                            response.addSilentMembers(result.member().name());
                         } else {
-                            receipts.addAll(answer.receipts);
+                            receipts.addAll(reported.getReceiptsList());
                         }
                     }
                     receipts.sort(Comparator.comparing((ConfigReceipt receipt) ->
@@ -116,32 +111,5 @@ final class ReceiptSurvey extends ConfigPeerGrpc.ConfigPeerImplBase {
                             .thenComparing(ConfigReceipt::getMember));
                     return response.addAllReceipts(receipts).build();
                 });
-    }
-
-    private record Answer(String member, @Nullable List<ConfigReceipt> receipts) {}
-
-    private CompletableFuture<Answer> ask(MemberAddress member, ConfigReceiptsRequest request, long revision) {
-        CompletableFuture<Answer> answer = new CompletableFuture<>();
-        FutureCallback<LocalReceiptsResponse> callback = new FutureCallback<>() {
-            @Override
-            public void onSuccess(@Nullable LocalReceiptsResponse response) {
-                answer.complete(new Answer(member.name(), response == null ? null : response.getReceiptsList()));
-            }
-
-            @Override
-            public void onFailure(Throwable failure) {
-                answer.complete(new Answer(member.name(), null));
-            }
-        };
-        Futures.addCallback(
-                ConfigPeerGrpc.newFutureStub(others.apply(member.clientEndpoint()))
-                        .withDeadlineAfter(patience.toNanos(), TimeUnit.NANOSECONDS)
-                        .localReceipts(LocalReceiptsRequest.newBuilder()
-                                .setEntry(request)
-                                .setAtLeastRevision(revision)
-                                .build()),
-                callback,
-                MoreExecutors.directExecutor());
-        return answer;
     }
 }

@@ -19,6 +19,7 @@ import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.InstanceRecord;
 import dev.store.raft.v1.RenewedLease;
 import dev.store.raft.v1.ServiceRecord;
+import dev.store.server.core.records.OptimisticRetry;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.Records;
 import java.security.SecureRandom;
@@ -189,26 +190,21 @@ final class Registry {
     }
 
     CompletableFuture<CommandResult> update(Caller caller, InstanceKey key, UpdateInstanceRequest change) {
-        return attempt(
-                        caller,
-                        key,
-                        live -> {
-                            demand(live, change.getRef().getRegistration());
-                            if (change.hasWeight() && change.getWeight() == 0) {
-                                // A weight of 0 would select the default of 100, the opposite of what the caller
-                                // intends.
-                                throw InstanceRequests.invalid(
-                                        "weight", "0", "1 to " + Limits.INSTANCE_WEIGHT + "; drain keeps callers away");
-                            }
-                            Instance changed = changed(live.instance(), change);
-                            InstanceRequests.instance(changed);
-                            return Optional.of(RecordCommand.by(caller)
-                                    .whenModifiedAt(
-                                            key.instanceRecord(), live.state().getModRevision())
-                                    .put(key.instanceRecord(), record(caller, changed, live.registration()))
-                                    .build());
-                        },
-                        1)
+        return attempt(caller, key, live -> {
+                    demand(live, change.getRef().getRegistration());
+                    if (change.hasWeight() && change.getWeight() == 0) {
+                        // A weight of 0 would select the default of 100, the opposite of what the caller
+                        // intends.
+                        throw InstanceRequests.invalid(
+                                "weight", "0", "1 to " + Limits.INSTANCE_WEIGHT + "; drain keeps callers away");
+                    }
+                    Instance changed = changed(live.instance(), change);
+                    InstanceRequests.instance(changed);
+                    return Optional.of(RecordCommand.by(caller)
+                            .whenModifiedAt(key.instanceRecord(), live.state().getModRevision())
+                            .put(key.instanceRecord(), record(caller, changed, live.registration()))
+                            .build());
+                })
                 .thenApply(Optional::orElseThrow);
     }
 
@@ -244,14 +240,10 @@ final class Registry {
         LiveInstance known = view.find(caller.namespace(), key);
         long lease = known == null || !known.isOf(registration) ? 0 : known.checkLease(result.check());
         return renew(caller, lease == 0 ? List.of() : List.of(lease))
-                .thenCompose(renewed -> attempt(
-                        caller,
-                        key,
-                        live -> {
-                            demand(live, registration);
-                            return command(caller, live, result, renewed.contains(live.checkLease(result.check())));
-                        },
-                        1));
+                .thenCompose(renewed -> attempt(caller, key, live -> {
+                    demand(live, registration);
+                    return command(caller, live, result, renewed.contains(live.checkLease(result.check())));
+                }));
     }
 
     private static void demand(LiveInstance live, String registration) {
@@ -319,8 +311,7 @@ final class Registry {
                 id.instance(),
                 live -> live.checkRevision(id.check()) == written
                         ? command(caller, live, result, true)
-                        : Optional.empty(),
-                1);
+                        : Optional.empty());
     }
 
     CompletableFuture<CommandResult> setPolicy(Caller caller, String service, @Nullable ServicePolicy policy) {
@@ -355,39 +346,35 @@ final class Registry {
      * @return the result of the command; empty if none was needed
      */
     private CompletableFuture<Optional<CommandResult>> attempt(
-            Caller caller, InstanceKey key, Function<LiveInstance, Optional<Command>> build, int number) {
-        LiveInstance live = view.find(caller.namespace(), key);
-        if (live == null && number > 1) {
-            return CompletableFuture.failedFuture(unknown(key));
-        }
-        if (live == null) {
-            return again(caller, key, build, number);
-        }
-        Optional<Command> command;
-        try {
-            command = build.apply(live);
-        } catch (StoreException e) {
-            // The local view may be stale.
-            return number > 1 ? CompletableFuture.failedFuture(e) : again(caller, key, build, number);
-        }
-        if (command.isEmpty()) {
-            return CompletableFuture.completedFuture(Optional.empty());
-        }
-        return records.commitAndShow(command.get()).thenCompose(result -> {
-            if (result.getTxn().getSucceeded()) {
-                return CompletableFuture.completedFuture(Optional.of(result));
-            }
-            if (number >= TRIES) {
-                return CompletableFuture.failedFuture(contended(key));
-            }
-            return again(caller, key, build, number);
-        });
+            Caller caller, InstanceKey key, Function<LiveInstance, Optional<Command>> build) {
+        return OptimisticRetry.run(
+                TRIES,
+                number -> number == 1
+                        ? attemptOnce(caller, key, build, false)
+                        : records.fresh(ReadOptions.getDefaultInstance())
+                                .thenCompose(revision -> attemptOnce(caller, key, build, true)),
+                () -> contended(key));
     }
 
-    private CompletableFuture<Optional<CommandResult>> again(
-            Caller caller, InstanceKey key, Function<LiveInstance, Optional<Command>> build, int number) {
-        return records.fresh(ReadOptions.getDefaultInstance())
-                .thenCompose(revision -> attempt(caller, key, build, number + 1));
+    /** Completes with empty after a conflict, and after an error that a stale view may have caused. */
+    private CompletableFuture<Optional<Optional<CommandResult>>> attemptOnce(
+            Caller caller, InstanceKey key, Function<LiveInstance, Optional<Command>> build, boolean fresh) {
+        Optional<Command> command;
+        try {
+            LiveInstance live = view.find(caller.namespace(), key);
+            if (live == null) {
+                throw unknown(key);
+            }
+            command = build.apply(live);
+        } catch (StoreException e) {
+            return fresh ? CompletableFuture.failedFuture(e) : CompletableFuture.completedFuture(Optional.empty());
+        }
+        if (command.isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.of(Optional.empty()));
+        }
+        return records.commitAndShow(command.get())
+                .thenApply(
+                        result -> result.getTxn().getSucceeded() ? Optional.of(Optional.of(result)) : Optional.empty());
     }
 
     private static StoreException contended(InstanceKey key) {

@@ -9,14 +9,11 @@ import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.WatchServicesRequest;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.Requests;
-import dev.store.server.core.grpc.SerialTask;
+import dev.store.server.core.records.ChangeFanOut;
 import dev.store.server.core.records.KnownServices;
 import dev.store.server.core.records.Records;
 import io.grpc.stub.ServerCallStreamObserver;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -30,47 +27,37 @@ final class ServiceWatches implements KnownServices.Changes {
     private record Place(String namespace, @Nullable String service) {}
 
     private final Executor executor;
-    private final SerialTask notifier;
-    private final Map<Place, Set<ServiceWatch>> watches = new ConcurrentHashMap<>();
-    private final Set<Place> changed = ConcurrentHashMap.newKeySet();
+    private final ChangeFanOut<Place, ServiceWatch> watches;
     private final AtomicInteger count = new AtomicInteger();
-    private volatile boolean allChanged;
     private volatile boolean stopped;
 
     /** @param executor runs the watches' turns; each stands in its queue at most once */
     ServiceWatches(Executor executor) {
         this.executor = executor;
-        this.notifier = new SerialTask(executor, this::tellWatches);
+        this.watches = new ChangeFanOut<>(executor, this::dispatch, this::dispatchAll);
     }
 
     @Override
     public void changed(String namespace, Set<String> services) {
         if (count.get() > 0) {
-            services.forEach(service -> changed.add(new Place(namespace, service)));
-            notifier.schedule();
+            services.forEach(service -> watches.changed(new Place(namespace, service)));
         }
     }
 
     @Override
     public void replaced() {
-        allChanged = true;
-        notifier.schedule();
+        watches.allChanged();
     }
 
-    private void tellWatches() {
-        if (allChanged) {
-            allChanged = false;
-            watches.values().forEach(set -> set.forEach(ServiceWatch::allChanged));
-        }
-        for (Place place : List.copyOf(changed)) {
-            // Before looking, so that what changes afterwards is told again.
-            changed.remove(place);
-            String service = place.service;
-            if (service != null) {
-                watches.getOrDefault(place, Set.of()).forEach(watch -> watch.changed(service));
-                watches.getOrDefault(new Place(place.namespace, null), Set.of())
-                        .forEach(watch -> watch.changed(service));
-            }
+    private void dispatchAll() {
+        watches.forEach(ServiceWatch::allChanged);
+    }
+
+    private void dispatch(Place place) {
+        String service = place.service;
+        if (service != null) {
+            watches.subscribers(place).forEach(watch -> watch.changed(service));
+            watches.subscribers(new Place(place.namespace, null)).forEach(watch -> watch.changed(service));
         }
     }
 
@@ -98,7 +85,7 @@ final class ServiceWatches implements KnownServices.Changes {
         watch.listen();
         var unusedToo = watch.ended().thenRun(() -> {
             count.decrementAndGet();
-            leave(place, watch);
+            watches.unsubscribe(place, watch);
         });
         ReadOptions read = ReadOptions.newBuilder()
                 .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
@@ -109,13 +96,9 @@ final class ServiceWatches implements KnownServices.Changes {
                 watch.fail(GrpcErrors.fromGrpc(failure));
                 return;
             }
-            watches.compute(place, (key, set) -> {
-                Set<ServiceWatch> joined = set == null ? ConcurrentHashMap.newKeySet() : set;
-                joined.add(watch);
-                return joined;
-            });
+            watches.subscribe(place, watch);
             if (watch.ended().isDone()) {
-                leave(place, watch);
+                watches.unsubscribe(place, watch);
                 return;
             }
             // After joining, so that no change falls between.
@@ -126,16 +109,9 @@ final class ServiceWatches implements KnownServices.Changes {
         });
     }
 
-    private void leave(Place place, ServiceWatch watch) {
-        watches.computeIfPresent(place, (key, set) -> {
-            set.remove(watch);
-            return set.isEmpty() ? null : set;
-        });
-    }
-
     /** Ends all watches of this moment. */
     void endAll(StoreException cause) {
-        watches.values().forEach(set -> set.forEach(watch -> watch.fail(cause)));
+        watches.forEach(watch -> watch.fail(cause));
     }
 
     int count() {
@@ -145,7 +121,7 @@ final class ServiceWatches implements KnownServices.Changes {
     /** Ends all watches, and those that still come. */
     void stop() {
         stopped = true;
-        watches.values().forEach(set -> set.forEach(ServiceWatch::stop));
+        watches.forEach(ServiceWatch::stop);
     }
 
     /**

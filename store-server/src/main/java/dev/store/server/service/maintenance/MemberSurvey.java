@@ -4,14 +4,15 @@ import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.Member;
 import dev.store.api.v1.MemberRole;
 import dev.store.api.v1.StatusResponse;
-import dev.store.raft.MemberCalls;
 import dev.store.raft.Members;
 import dev.store.raft.Replica;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.ReplicaInfo.MemberAddress;
 import dev.store.server.core.grpc.NodeFigures;
+import dev.store.server.core.peer.ClusterSurvey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** Collects the status of all members in parallel. */
@@ -29,20 +30,13 @@ public final class MemberSurvey {
     /** The members in order of name. An unresponsive member is listed as unreachable, with the reason. */
     CompletableFuture<List<Member>> members() {
         ReplicaInfo info = replica.info();
-        List<CompletableFuture<Answer>> answers = new ArrayList<>();
-        for (MemberAddress address : info.members()) {
-            boolean self = address.name().equals(info.name());
-            MemberCalls calls = self ? replica.localCalls() : others.at(address.clientEndpoint());
-            answers.add(calls.status()
-                    .thenApply(status -> new Answer(address, self ? figures.complete(status) : status, ""))
-                    .exceptionally(failure -> new Answer(
-                            address,
-                            StatusResponse.getDefaultInstance(),
-                            String.valueOf(GrpcErrors.fromGrpc(failure).getMessage()))));
-        }
-        return CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]))
-                .thenApply(done -> sideBySide(
-                        info, answers.stream().map(CompletableFuture::join).toList()));
+        return ClusterSurvey.<StatusResponse>all(
+                        info,
+                        member -> member.name().equals(info.name())
+                                ? replica.localCalls().status().thenApply(figures::complete)
+                                : others.at(member.clientEndpoint()).status())
+                .thenApply(results ->
+                        sideBySide(info, results.stream().map(Answer::of).toList()));
     }
 
     private static List<Member> sideBySide(ReplicaInfo info, List<Answer> answers) {
@@ -60,6 +54,16 @@ public final class MemberSurvey {
     }
 
     private record Answer(MemberAddress address, StatusResponse status, String error) {
+        static Answer of(ClusterSurvey.Result<StatusResponse> result) {
+            Throwable failure = result.failure();
+            return new Answer(
+                    result.member(),
+                    Objects.requireNonNullElse(result.response(), StatusResponse.getDefaultInstance()),
+                    failure == null
+                            ? ""
+                            : String.valueOf(GrpcErrors.fromGrpc(failure).getMessage()));
+        }
+
         Member member(long committed, boolean beingReplaced) {
             Member.Builder member = Member.newBuilder()
                     .setId(address.id())

@@ -9,14 +9,12 @@ import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.TrafficWatchResponse;
 import dev.store.server.core.canary.Instance;
 import dev.store.server.core.grpc.Headers;
-import dev.store.server.core.grpc.SerialTask;
+import dev.store.server.core.records.ChangeFanOut;
 import dev.store.server.core.records.Records;
 import dev.store.server.core.traffic.TrafficPolicies;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -32,45 +30,35 @@ final class PolicyWatches implements TrafficPolicies.Listener {
 
     private final TrafficPolicies policies;
     private final Executor executor;
-    private final SerialTask notifier;
-    private final Map<Place, Set<PolicyWatch>> watches = new ConcurrentHashMap<>();
-    private final Set<Place> changed = ConcurrentHashMap.newKeySet();
+    private final ChangeFanOut<Place, PolicyWatch> watches;
     private final AtomicInteger count = new AtomicInteger();
-    private volatile boolean allChanged;
     private volatile boolean stopped;
 
     PolicyWatches(TrafficPolicies policies, Executor executor) {
         this.policies = policies;
         this.executor = executor;
-        this.notifier = new SerialTask(executor, this::tellWatches);
+        this.watches = new ChangeFanOut<>(executor, this::dispatch, this::dispatchAll);
     }
 
     @Override
     public void changed(String namespace, String service) {
         if (count.get() > 0) {
-            changed.add(new Place(namespace, service));
-            notifier.schedule();
+            watches.changed(new Place(namespace, service));
         }
     }
 
     @Override
     public void replaced() {
-        allChanged = true;
-        notifier.schedule();
+        watches.allChanged();
     }
 
-    private void tellWatches() {
-        if (allChanged) {
-            allChanged = false;
-            watches.values().forEach(set -> set.forEach(PolicyWatch::allChanged));
-        }
-        for (Place place : List.copyOf(changed)) {
-            // Before looking, so that what changes afterwards is told again.
-            changed.remove(place);
-            watches.getOrDefault(place, Set.of()).forEach(watch -> watch.changed(place.service));
-            watches.getOrDefault(new Place(place.namespace, ""), Set.of())
-                    .forEach(watch -> watch.changed(place.service));
-        }
+    private void dispatchAll() {
+        watches.forEach(PolicyWatch::allChanged);
+    }
+
+    private void dispatch(Place place) {
+        watches.subscribers(place).forEach(watch -> watch.changed(place.service));
+        watches.subscribers(new Place(place.namespace, "")).forEach(watch -> watch.changed(place.service));
     }
 
     /**
@@ -119,11 +107,7 @@ final class PolicyWatches implements TrafficPolicies.Listener {
                 watch.fail(GrpcErrors.fromGrpc(failure));
                 return;
             }
-            places.forEach(place -> watches.compute(place, (key, set) -> {
-                Set<PolicyWatch> joined = set == null ? ConcurrentHashMap.newKeySet() : set;
-                joined.add(watch);
-                return joined;
-            }));
+            places.forEach(place -> watches.subscribe(place, watch));
             if (watch.ended().isDone()) {
                 leave(places, watch);
                 return;
@@ -137,10 +121,7 @@ final class PolicyWatches implements TrafficPolicies.Listener {
     }
 
     private void leave(List<Place> places, PolicyWatch watch) {
-        places.forEach(place -> watches.computeIfPresent(place, (key, set) -> {
-            set.remove(watch);
-            return set.isEmpty() ? null : set;
-        }));
+        places.forEach(place -> watches.unsubscribe(place, watch));
     }
 
     int count() {
@@ -149,7 +130,7 @@ final class PolicyWatches implements TrafficPolicies.Listener {
 
     /** Ends all watches of this moment. */
     void endAll(StoreException cause) {
-        watches.values().forEach(set -> set.forEach(watch -> watch.fail(cause)));
+        watches.forEach(watch -> watch.fail(cause));
     }
 
     /** Ends all watches, and those that still come. */

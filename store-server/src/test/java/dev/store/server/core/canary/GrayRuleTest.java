@@ -16,7 +16,7 @@ class GrayRuleTest {
     }
 
     private static Instance at(String address) {
-        return new Instance("i", AddressRange.address("address", address), Map.of());
+        return new Instance("i", CanaryAddresses.address("address", address), Map.of());
     }
 
     private static long chosen(String entry, int percent) {
