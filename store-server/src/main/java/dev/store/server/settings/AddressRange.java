@@ -4,6 +4,7 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A range of IP addresses in CIDR notation.
@@ -25,8 +26,7 @@ public record AddressRange(InetAddress network, int bits) {
     public static AddressRange parse(String text) {
         int slash = text.indexOf('/');
         String address = slash < 0 ? text : text.substring(0, slash);
-        byte[] bytes = NetUtil.createByteArrayFromIpAddressString(
-                LEADING_ZEROS.matcher(address).replaceAll(""));
+        byte[] bytes = toBytes(LEADING_ZEROS.matcher(address).replaceAll(""));
         if (bytes == null) {
             throw new IllegalArgumentException("IP addresses, or ranges such as 10.0.0.0/8 and fd00::/8");
         }
@@ -52,6 +52,17 @@ public record AddressRange(InetAddress network, int bits) {
         } catch (UnknownHostException e) {
             throw new IllegalArgumentException("an IP address", e);
         }
+    }
+
+    /** Netty reads a dotted tail only in IPv4-mapped addresses, so the tail of an IPv6 address is converted to hexadecimal. */
+    private static byte @Nullable [] toBytes(String address) {
+        int tail = address.lastIndexOf(':') + 1;
+        byte[] ipv4 = tail == 0 ? null : NetUtil.createByteArrayFromIpAddressString(address.substring(tail));
+        return NetUtil.createByteArrayFromIpAddressString(
+                ipv4 == null
+                        ? address
+                        : address.substring(0, tail)
+                                + String.format("%02x%02x:%02x%02x", ipv4[0], ipv4[1], ipv4[2], ipv4[3]));
     }
 
     /** Whether the range contains an address. An IPv6 range contains no IPv4 address. */

@@ -23,7 +23,10 @@ class CanaryAddressesTest {
                 "::1",
                 "00fd:0::0001",
                 "::ffff:10.0.0.1",
-                "::10.0.0.1"
+                "::10.0.0.1",
+                "64:ff9b::200.1.2.3",
+                "1:2:3:4:5:6:1.2.3.4",
+                "1:2:3:4:5:6:7::"
             })
     void anAddressMeansTheSameAsInTheJdk(String literal) throws UnknownHostException {
         byte[] expected = InetAddress.getByName(literal).getAddress();
