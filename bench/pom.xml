@@ -36,6 +36,10 @@
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
     </dependency>
@@ -127,7 +131,7 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <!-- bin/bench takes everything else from the server's distribution. -->
-              <includeArtifactIds>jmh-core,jopt-simple,commons-math3,HdrHistogram,picocli,jetcd-grpc,zookeeper,zookeeper-jute,metrics-core,snappy-java,commons-io,commons-cli</includeArtifactIds>
+              <includeArtifactIds>jmh-core,jopt-simple,commons-math3,HdrHistogram,picocli,gson,jetcd-grpc,zookeeper,zookeeper-jute,metrics-core,snappy-java,commons-io,commons-cli</includeArtifactIds>
               <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
             </configuration>
           </execution>

@@ -1,45 +1,31 @@
 package dev.store.bench.figures;
 
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.stream.Collectors;
+import com.google.gson.FormattingStyle;
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.JsonSerializer;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 
-/** Writes maps, lists, texts and numbers as JSON. */
+/** Formats benchmark results as JSON. A double has three decimals, and is {@code null} if it is not finite. */
 public final class Json {
+    private static final JsonSerializer<Double> THREE_DECIMALS = (number, type, context) -> Double.isFinite(number)
+            ? new JsonPrimitive(BigDecimal.valueOf(number).setScale(3, RoundingMode.HALF_UP))
+            : JsonNull.INSTANCE;
+
+    private static final Gson GSON = new GsonBuilder()
+            .registerTypeAdapter(Double.class, THREE_DECIMALS)
+            .serializeNulls()
+            .disableHtmlEscaping()
+            .setFormattingStyle(FormattingStyle.COMPACT.withSpaceAfterSeparators(true))
+            .create();
+
     private Json() {}
 
-    /** The JSON of a value. */
+    /** Returns the JSON of a value made of maps, lists, strings, numbers and booleans. */
     public static String of(Object value) {
-        if (value instanceof Map<?, ?> map) {
-            return map.entrySet().stream()
-                    .map(entry -> text(entry.getKey().toString()) + ": " + of(entry.getValue()))
-                    .collect(Collectors.joining(", ", "{", "}"));
-        }
-        if (value instanceof List<?> list) {
-            return list.stream().map(Json::of).collect(Collectors.joining(",\n ", "[", "]"));
-        }
-        if (value instanceof Double number) {
-            return Double.isFinite(number) ? String.format(Locale.ROOT, "%.3f", number) : "null";
-        }
-        if (value instanceof Number || value instanceof Boolean) {
-            return value.toString();
-        }
-        return text(value.toString());
-    }
-
-    private static String text(String text) {
-        StringBuilder quoted = new StringBuilder("\"");
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '"' || c == '\\') {
-                quoted.append('\\').append(c);
-            } else if (c < ' ') {
-                quoted.append(String.format("\\u%04x", (int) c));
-            } else {
-                quoted.append(c);
-            }
-        }
-        return quoted.append('"').toString();
+        return GSON.toJson(value);
     }
 }
