@@ -3,11 +3,11 @@ package dev.store.bench;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The command {@code bench}. */
+/** The entry point of the {@code bench} command. */
 @Command(
         name = "bench",
         mixinStandardHelpOptions = true,
-        description = "Measures Store: the inner parts, or a real cluster under load.",
+        description = "Benchmarks Store: single components, or a real cluster under load.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             RunCommand.class,
@@ -25,7 +25,7 @@ import picocli.CommandLine.Command;
 public final class Bench {
     private Bench() {}
 
-    /** Runs the command; exits with 0, with 1 if it failed, and with 2 if its arguments are wrong. */
+    /** Runs the command. The exit code is 0 on success, 1 on failure, and 2 for invalid arguments. */
     public static void main(String[] args) {
         CommandLine command = new CommandLine(new Bench()).setCaseInsensitiveEnumValuesAllowed(true);
         command.setExecutionExceptionHandler((failure, line, parsed) -> {

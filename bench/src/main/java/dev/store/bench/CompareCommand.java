@@ -18,14 +18,14 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code bench compare}: Store beside other systems, in the same run. */
+/** {@code bench compare}: benchmarks Store and other systems in the same run. */
 @Command(
         name = "compare",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
         description =
-                "Measures systems side by side on fresh three-node clusters, one at a time, and writes what came out: "
-                        + "compare.json, compare.html, compare.md.")
+                "Benchmarks several systems on fresh three-node clusters, one at a time, and writes the"
+                        + " results to compare.json, compare.html and compare.md.")
 final class CompareCommand implements Callable<Integer> {
     private static final String EVERYTHING = "get,get-serializable,range@8,put,put@1000/100,put@1,put-sequential,"
             + "get-after-writes,get-serializable-after-writes,txn,watch@1000,watch@10000/100,watch-delay@1000,watch-create,"
@@ -34,9 +34,9 @@ final class CompareCommand implements Callable<Integer> {
             + "recovery-blocking,startup@100000,memory@0,memory@10000,memory@100000,memory@1000000,memory-watched@1000,"
             + "memory-watched@10000";
     private static final String QUICK = "get,put,watch@100,lock@8,lock-contended@8,register";
-    /** Numbers of a curve. */
+    /** The sizes at which a scaling curve is measured. */
     private static final Map<Work.Counts, List<String>> CURVES = Map.of(
-            // A connection for each of the first eight, then one for eight to ten of them.
+            // Up to 8 clients have a connection each. Above that, up to 10 clients share one.
             Work.Counts.CLIENTS,
             List.of("1/1", "2/2", "4/4", "8/8", "16/8", "64/8", "256/32", "1000/100"),
             Work.Counts.WATCHERS,
@@ -48,59 +48,60 @@ final class CompareCommand implements Callable<Integer> {
             names = "--systems",
             split = ",",
             defaultValue = "etcd,store-etcd",
-            description = "etcd, store-etcd (Store by etcd's protocol), store (by its own API), zookeeper. "
-                    + "The others are held against the first.")
+            description = "etcd, store-etcd (Store over etcd's protocol), store (over its own API), zookeeper. Factors"
+                    + " are relative to the first.")
     private List<String> systems = List.of();
 
     @Option(
             names = "--workloads",
             split = ",",
             description =
-                    "Works as NAME, NAME@NUMBER or NAME@NUMBER/CONNECTIONS; the number is that of clients, watchers, "
-                            + "leases or keys. Without any: " + EVERYTHING)
+                    "Workloads as NAME, NAME@NUMBER or NAME@NUMBER/CONNECTIONS. NUMBER counts clients,"
+                            + " watchers, leases or keys. Default: " + EVERYTHING)
     private List<String> workloads = List.of();
 
     @Option(
             names = "--curve",
             split = ",",
-            description = "Works to measure with 1 to 1000 clients or watchers, or 1000 to a million keys, as well.")
+            description = "Workloads to measure also as a scaling curve: with 1 to 1000 clients or watchers, or with"
+                    + " 1000 to a million keys.")
     private List<String> curves = List.of();
 
-    @Option(names = "--blocks", description = "How often; the order of the systems turns every time.")
+    @Option(names = "--blocks", description = "Number of repetitions. The order of the systems alternates.")
     private int blocks = 5;
 
-    @Option(names = "--seconds", description = "Length of a measured stretch.")
+    @Option(names = "--seconds", description = "Length of each measurement interval.")
     private int seconds = 10;
 
-    @Option(names = "--warmup", description = "Seconds before it.")
+    @Option(names = "--warmup", description = "Seconds of warm-up before each interval.")
     private int warmUp = 8;
 
-    @Option(names = "--fresh-warmup", description = "Seconds before the first one on a fresh cluster.")
+    @Option(names = "--fresh-warmup", description = "Seconds of warm-up before the first interval on a fresh cluster.")
     private int freshWarmUp = 30;
 
-    @Option(names = "--clients", description = "Clients of works that name no number.")
+    @Option(names = "--clients", description = "Number of clients, for workloads that do not specify it.")
     private int clients = 64;
 
-    @Option(names = "--connections", description = "Connections of works that name none, spread over the nodes.")
+    @Option(names = "--connections", description = "Number of connections, for workloads that do not specify it. They are spread over the nodes.")
     private int connections = 8;
 
-    @Option(names = "--key-space", description = "Number of different keys.")
+    @Option(names = "--key-space", description = "Number of distinct keys.")
     private long keySpace = 100_000;
 
-    @Option(names = "--value-size", description = "Bytes of a value.")
+    @Option(names = "--value-size", description = "Value size in bytes.")
     private int valueBytes = 256;
 
     @Option(
             names = "--quick",
-            description = "For trying it out: two blocks, short stretches, few works; other options still count.")
+            description = "A short trial run: two blocks, short intervals and few workloads. The other options still apply.")
     private boolean quick;
 
-    @Option(names = "--folder", description = "Where the files go.")
+    @Option(names = "--folder", description = "Directory for the result files.")
     private Path folder = Path.of("target", "compare");
 
     @Option(
             names = {"-o", "--output"},
-            description = "table or json.")
+            description = "Output format: table or json.")
     private String output = "table";
 
     @Override
@@ -127,7 +128,7 @@ final class CompareCommand implements Callable<Integer> {
         Comparison comparison = new Comparison(setup, System.err);
         comparison.run(() -> write(comparison));
         System.out.println(output.equals("json") ? comparison.json() : comparison.table());
-        System.err.println("bench: written to " + folder.toAbsolutePath());
+        System.err.println("bench: results written to " + folder.toAbsolutePath());
         return comparison.hasFailures() ? 1 : 0;
     }
 
@@ -141,7 +142,7 @@ final class CompareCommand implements Callable<Integer> {
             List<String> sizes = CURVES.get(Work.of(curve).counts());
             if (sizes == null || Work.of(curve).stage() == Stage.EVENT) {
                 throw new IllegalArgumentException(
-                        "curve: \"" + curve + "\" (expected: a load by clients, watchers or keys)");
+                        "curve: \"" + curve + "\" (expected: a workload that scales by clients, watchers or keys)");
             }
             sizes.forEach(size -> jobs.add(Job.of(curve + "@" + size, clients, connections)));
         }

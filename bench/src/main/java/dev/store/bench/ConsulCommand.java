@@ -22,40 +22,40 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code bench consul}: Store and Consul by Consul's HTTP API. */
+/** {@code bench consul}: benchmarks Store and Consul over Consul's HTTP API. */
 @Command(
         name = "consul",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
-        description = "Resolves a service of ten instances by Consul's HTTP API, and has queries wait for changes: on "
-                + "three nodes of Store and, by turns, on three servers of Consul, if that is installed.")
+        description = "Measures the resolution of a service with ten instances, and blocking queries, over Consul's"
+                + " HTTP API. Alternates between three Store nodes and, if Consul is installed, three Consul servers.")
 final class ConsulCommand implements Callable<Integer> {
     private static final int NODES = 3;
     private static final String STORE = "Store";
     private static final String CONSUL = "Consul";
 
-    @Option(names = "--consul", description = "Consul's program; without it, the one on the PATH.")
+    @Option(names = "--consul", description = "Path of the Consul binary. By default, it is looked up on the PATH.")
     private @Nullable Path consul;
 
-    @Option(names = "--clients", description = "Connections that resolve, spread over the nodes.")
+    @Option(names = "--clients", description = "Number of connections that resolve the service, spread over the nodes.")
     private int clients = 64;
 
-    @Option(names = "--waiting", description = "Queries that wait, all at the leader.")
+    @Option(names = "--waiting", description = "Number of blocking queries, all sent to the leader.")
     private int waiting = 5_000;
 
-    @Option(names = "--blocks", description = "How often; the order turns every time.")
+    @Option(names = "--blocks", description = "Number of repetitions. The order of the systems alternates.")
     private int blocks = 2;
 
-    @Option(names = "--seconds", description = "How long each is measured.")
+    @Option(names = "--seconds", description = "Length of each measurement interval.")
     private int seconds = 6;
 
-    @Option(names = "--fresh-warmup", description = "Seconds before the first one on a fresh cluster.")
+    @Option(names = "--fresh-warmup", description = "Seconds of warm-up before the first interval on a fresh cluster.")
     private int freshWarmUp = 20;
 
-    @Option(names = "--warmup", description = "Seconds before every other one.")
+    @Option(names = "--warmup", description = "Seconds of warm-up before each later interval.")
     private int warmUp = 5;
 
-    /** For each figure, what each system came to in each block. */
+    /** The result of each block, by metric and system. */
     private final Map<String, Map<String, List<Double>>> found = new LinkedHashMap<>();
 
     @Override
@@ -63,7 +63,7 @@ final class ConsulCommand implements Callable<Integer> {
         Path program = consul == null ? Programs.onPath("consul").orElse(null) : consul;
         List<String> systems = program == null ? List.of(STORE) : List.of(STORE, CONSUL);
         if (program == null) {
-            System.err.println("bench: no program consul on the PATH: Store is measured alone");
+            System.err.println("bench: consul is not on the PATH; measuring only Store");
         }
         for (int block = 1; block <= blocks; block++) {
             for (String system : BlockOrder.of(systems, block)) {
@@ -97,7 +97,7 @@ final class ConsulCommand implements Callable<Integer> {
 
     private List<List<String>> rows(List<String> systems) {
         List<List<String>> rows = new ArrayList<>();
-        List<String> head = new ArrayList<>(List.of("by Consul's API, each block"));
+        List<String> head = new ArrayList<>(List.of("Consul's API, result of each block"));
         head.addAll(systems);
         rows.add(head);
         found.forEach((what, bySystem) -> {

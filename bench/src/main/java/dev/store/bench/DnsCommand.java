@@ -21,12 +21,12 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code bench dns}: how often a service of ten instances is found by its name. */
+/** {@code bench dns}: measures the rate at which one node resolves a service with ten instances. */
 @Command(
         name = "dns",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
-        description = "Asks one node of a cluster for a service of ten instances: by gRPC, and by DNS over UDP.")
+        description = "Resolves a service with ten instances at one node of a cluster, over gRPC and over DNS (UDP).")
 final class DnsCommand implements Callable<Integer> {
     private static final String RESOLVE = "service-resolve";
     private static final String NAME = "resolved.service.store";
@@ -34,13 +34,13 @@ final class DnsCommand implements Callable<Integer> {
     private static final int TYPE_A = 1;
     private static final int TYPE_SRV = 33;
 
-    @Option(names = "--seconds", description = "How long each is measured.")
+    @Option(names = "--seconds", description = "Length of each measurement interval.")
     private int seconds = 10;
 
-    @Option(names = "--warmup", description = "Seconds before that.")
+    @Option(names = "--warmup", description = "Seconds of warm-up before each interval.")
     private int warmUp = 10;
 
-    @Option(names = "--clients", description = "Queries under way.")
+    @Option(names = "--clients", description = "Number of queries in flight.")
     private int clients = 64;
 
     @Override
@@ -52,7 +52,7 @@ final class DnsCommand implements Callable<Integer> {
             HostPort node = HostPort.parse(cluster.endpoints().get(0), null);
             InetSocketAddress dns = new InetSocketAddress(node.host(), node.port() + AFTER_CLIENTS);
             Driver driver = new Driver(new Servers(cluster.pids(), cluster.folder()), System.err);
-            // The first one registers the service that all ask for.
+            // The first workload registers the service that all three resolve.
             for (Workload load : List.of(
                     Workloads.named(RESOLVE, connections, LoadSettings.standard(10_000, 256, 0), clients, driver),
                     new DnsWorkload(dns, NAME, TYPE_A, "DNS, A"),

@@ -3,7 +3,7 @@ package dev.store.bench;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The checkout whose built server is measured. */
+/** Locates the checkout whose built server is measured. */
 final class Home {
     private static final String SERVER = "store-dist/target/store/lib/server";
 
@@ -18,7 +18,10 @@ final class Home {
         return checkout.toAbsolutePath();
     }
 
-    /** The property {@code store.home}, or the closest folder upwards that holds a built server. */
+    /**
+     * Returns the closest directory with a built server, searching upwards from the property {@code store.home} or the
+     * working directory.
+     */
     static Path find() {
         Path start = Path.of(System.getProperty("store.home", "")).toAbsolutePath();
         for (Path folder = start; folder != null; folder = folder.getParent()) {

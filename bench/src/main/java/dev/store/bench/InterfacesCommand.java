@@ -12,15 +12,15 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code bench interfaces}: how soon one interface shows what another one was told. */
+/** {@code bench interfaces}: measures how soon a registration through one protocol is visible through the others. */
 @Command(
         name = "interfaces",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
-        description = "Registers and removes an instance by each interface at one node, and asks another node by all "
-                + "interfaces until they show it.")
+        description = "Registers and deregisters an instance at one node through each protocol, and polls another node"
+                + " through all protocols until the change is visible.")
 final class InterfacesCommand implements Callable<Integer> {
-    @Option(names = "--times", description = "How often an instance comes and leaves for each pair.")
+    @Option(names = "--times", description = "Number of times that an instance is registered and deregistered for each pair of protocols.")
     private int times = 50;
 
     @Override
@@ -28,7 +28,7 @@ final class InterfacesCommand implements Callable<Integer> {
         try (CommandCluster cluster = CommandCluster.start(Home.find(), false);
                 Interfaces interfaces = new Interfaces(
                         cluster.endpoints().get(0), cluster.endpoints().get(1))) {
-            // The first time warms up.
+            // The first pass is the warm-up.
             interfaces.measure(times);
             System.out.print(Grid.of(rows(interfaces.measure(times))));
         }
@@ -39,7 +39,7 @@ final class InterfacesCommand implements Callable<Integer> {
         List<List<String>> rows = new ArrayList<>();
         delays.forEach((told, seen) -> {
             if (rows.isEmpty()) {
-                List<String> head = new ArrayList<>(List.of("told by; p50, longest ms"));
+                List<String> head = new ArrayList<>(List.of("registered through; p50, max ms"));
                 head.addAll(seen.keySet());
                 rows.add(head);
             }

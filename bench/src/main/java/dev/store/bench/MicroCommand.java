@@ -9,26 +9,26 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code bench micro}: JMH on the inner parts. */
+/** {@code bench micro}: runs the JMH benchmarks of single components. */
 @Command(
         name = "micro",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
-        description = "Runs the micro-benchmarks whose name matches.")
+        description = "Runs the JMH micro-benchmarks whose names match.")
 final class MicroCommand implements Callable<Integer> {
-    @Parameters(arity = "0..1", defaultValue = ".*", description = "Regular expression.")
+    @Parameters(arity = "0..1", defaultValue = ".*", description = "Regular expression for the benchmark names.")
     private String regex = ".*";
 
-    @Option(names = "--forks", description = "JVMs for each benchmark.")
+    @Option(names = "--forks", description = "Number of JVMs for each benchmark.")
     private int forks = 1;
 
-    @Option(names = "--iterations", description = "Measured iterations in each JVM; half as many before to warm up.")
+    @Option(names = "--iterations", description = "Measured iterations in each JVM. Half as many warm-up iterations run first.")
     private int iterations = 6;
 
-    @Option(names = "--seconds", description = "Length of an iteration.")
+    @Option(names = "--seconds", description = "Length of each iteration.")
     private int seconds = 1;
 
-    @Option(names = "--profiler", description = "Such as gc or stack.")
+    @Option(names = "--profiler", description = "A JMH profiler, such as gc or stack.")
     private String profiler = "";
 
     @Override

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** How measurements are written. */
+/** The output format of {@code bench run}. */
 enum Output {
     TABLE {
         @Override

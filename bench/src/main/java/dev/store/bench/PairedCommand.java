@@ -9,13 +9,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code bench paired}: the effect of one change. */
+/** {@code bench paired}: measures the effect of a change by comparing two checkouts. */
 @Command(
         name = "paired",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
-        description = "Compares this checkout with another one. Both clusters run at once and get the load in turns, "
-                + "so that a machine whose speed varies affects both alike.")
+        description = "Compares this checkout with another one. Both clusters run at once and get the load"
+                + " alternately, so that variations in the machine's speed affect both alike.")
 final class PairedCommand implements Callable<Integer> {
     @Parameters(paramLabel = "BASE", description = "A built checkout. Factors are relative to it.")
     private Path base = Path.of("");
@@ -27,10 +27,10 @@ final class PairedCommand implements Callable<Integer> {
             description = "Workloads of `bench compare`, as NAME@CLIENTS/CONNECTIONS.")
     private List<String> workloads = List.of();
 
-    @Option(names = "--rounds", description = "Number of one-second turns of each cluster, for each workload.")
+    @Option(names = "--rounds", description = "Number of one-second runs on each cluster, for each workload.")
     private int rounds = 12;
 
-    @Option(names = "--warmup", description = "Seconds of each workload on each cluster before the first turn.")
+    @Option(names = "--warmup", description = "Seconds of warm-up for each workload on each cluster.")
     private int warmUp = 30;
 
     @Override

@@ -22,24 +22,24 @@ import picocli.CommandLine.Parameters;
         name = "report",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
-        description = "Measures the fixed set on fresh three-node clusters and writes it to a file.")
+        description = "Runs a fixed set of workloads on fresh three-node clusters, and writes a report.")
 final class ReportCommand implements Callable<Integer> {
-    @Parameters(arity = "0..*", description = "Sections: throughput, single, faces, memory. Without any: all.")
+    @Parameters(arity = "0..*", description = "Sections to run: throughput, single, faces (services, configuration and locks), memory. Default: all.")
     private List<String> sections = List.of();
 
-    @Option(names = "--seconds", description = "How long each workload is measured.")
+    @Option(names = "--seconds", description = "Length of each measurement interval.")
     private int seconds = 20;
 
-    @Option(names = "--warmup", description = "Seconds before that.")
+    @Option(names = "--warmup", description = "Seconds of warm-up before each interval.")
     private int warmUp = 20;
 
-    @Option(names = "--keys", description = "Keys of the section memory.")
+    @Option(names = "--keys", description = "Number of keys in the memory section.")
     private long keys = 1_000_000;
 
-    @Option(names = "--jvm", description = "Replaces the nodes' memory and collector flags.")
+    @Option(names = "--jvm", description = "JVM flags that replace the nodes' default heap and garbage collector flags.")
     private String jvmOptions = "";
 
-    @Option(names = "--file", description = "Where to write the report (Markdown); the same as JSON goes beside it.")
+    @Option(names = "--file", description = "Path of the Markdown report. A JSON copy is written next to it.")
     private Path file = Path.of("target", "bench-report.md");
 
     @Override
@@ -56,7 +56,7 @@ final class ReportCommand implements Callable<Integer> {
         Files.writeString(
                 target.resolveSibling(target.getFileName() + ".json"), Json.of(report.asMap(Machine.facts())) + "\n");
         System.out.println(text);
-        System.err.println("bench: written to " + target);
+        System.err.println("bench: report written to " + target);
         return 0;
     }
 

@@ -22,97 +22,98 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code bench run}: workloads of one's choice. */
+/** {@code bench run}: runs the given workloads against one cluster. */
 @Command(
         name = "run",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
-        description = "Puts load on a cluster: on a fresh one on loopback, or on the endpoints given.")
+        description = "Runs workloads against a fresh cluster on loopback, or against the given endpoints.")
 final class RunCommand implements Callable<Integer> {
     private static final Duration COLD = Duration.ofSeconds(10);
 
     @Parameters(
             arity = "1..*",
-            description = "Workloads, one after the other: put, get, get-serializable, range, txn, "
-                    + "watch, lease-keepalive, service-register, service-resolve, service-heartbeat, service-watch, config, "
-                    + "lock (each client its own), lock-contended (all the same).")
+            description = "Workloads, run in order: put, get, get-serializable, range, txn, watch, lease-keepalive,"
+                    + " service-register, service-resolve, service-heartbeat, service-watch, config, lock (one"
+                    + " lock per client), lock-contended (one lock for all clients).")
     private List<String> workloads = List.of();
 
-    @Option(names = "--endpoints", split = ",", description = "Targets this cluster instead of a fresh one.")
+    @Option(names = "--endpoints", split = ",", description = "Endpoints of a running cluster to use instead of a fresh one.")
     private List<String> endpoints = List.of();
 
-    @Option(names = "--ca", description = "Encrypts, and trusts members that these authorities vouch for.")
+    @Option(names = "--ca", description = "CA bundle that verifies the members. Enables TLS.")
     private @Nullable File authorities;
 
-    @Option(names = "--cert", description = "Certificate of the client, with --key.")
+    @Option(names = "--cert", description = "Client certificate. Requires --key.")
     private @Nullable File certificate;
 
-    @Option(names = "--key", description = "Key of --cert.")
+    @Option(names = "--key", description = "Private key of the client certificate.")
     private @Nullable File key;
 
-    @Option(names = "--token", description = "Token sent with each call, or @FILE.")
+    @Option(names = "--token", description = "Bearer token to send with each request, or @FILE to read it from a file.")
     private @Nullable String token;
 
-    @Option(names = "--nodes", description = "Nodes of the fresh cluster.")
+    @Option(names = "--nodes", description = "Number of nodes of the fresh cluster.")
     private int nodes = 3;
 
-    @Option(names = "--jvm", description = "Replaces the nodes' memory and collector flags.")
+    @Option(names = "--jvm", description = "JVM flags that replace the nodes' default heap and garbage collector flags.")
     private String jvmOptions = "";
 
-    @Option(names = "--connections", description = "Connections, spread over the nodes.")
+    @Option(names = "--connections", description = "Number of connections, spread over the nodes.")
     private int connections = 8;
 
-    @Option(names = "--clients", description = "Logical clients, spread over the connections.")
+    @Option(names = "--clients", description = "Number of logical clients, spread over the connections.")
     private int clients = 64;
 
-    @Option(names = "--threads", description = "Threads of all connections together.")
+    @Option(names = "--threads", description = "Number of event loop threads, shared by all connections.")
     private int threads = 2;
 
-    @Option(names = "--seconds", description = "How long is measured.")
+    @Option(names = "--seconds", description = "Length of each measurement interval.")
     private int seconds = 20;
 
-    @Option(names = "--warmup", description = "Seconds before that.")
+    @Option(names = "--warmup", description = "Seconds of warm-up before each interval.")
     private int warmUp = 20;
 
-    @Option(names = "--rate", description = "Operations in a second, started on time; 0: as many as it takes.")
+    @Option(names = "--rate", description = "Operations per second, started on a fixed schedule (open loop). 0 runs at maximum throughput"
+            + " (closed loop).")
     private double rate;
 
-    @Option(names = "--key-space", description = "Number of different keys.")
+    @Option(names = "--key-space", description = "Number of distinct keys.")
     private long keySpace = 100_000;
 
-    @Option(names = "--sequential", description = "Keys in order rather than at random.")
+    @Option(names = "--sequential", description = "Use the keys in order instead of at random.")
     private boolean sequential;
 
-    @Option(names = "--key-size", description = "Bytes of a key.")
+    @Option(names = "--key-size", description = "Key size in bytes.")
     private int keyBytes = 8;
 
-    @Option(names = "--value-size", description = "Bytes of a value.")
+    @Option(names = "--value-size", description = "Value size in bytes.")
     private int valueBytes = 256;
 
-    @Option(names = "--load", description = "Keys to put before each workload of keys.")
+    @Option(names = "--load", description = "Number of keys to preload before each key-value workload.")
     private long load;
 
-    @Option(names = "--limit", description = "Entries of a range.")
+    @Option(names = "--limit", description = "Number of keys per range read.")
     private int limit = 1_000;
 
-    @Option(names = "--serializable", description = "Ranges are serializable.")
+    @Option(names = "--serializable", description = "Use serializable range reads.")
     private boolean serializable;
 
-    @Option(names = "--txn-ops", description = "Operations of a transaction, half of them puts.")
+    @Option(names = "--txn-ops", description = "Number of operations per transaction. Half of them are puts.")
     private int txnOps = 2;
 
-    @Option(names = "--exactly-once", description = "Puts carry an operation id.")
+    @Option(names = "--exactly-once", description = "Send an operation id with each put, which makes it idempotent.")
     private boolean exactlyOnce;
 
-    @Option(names = "--watchers", description = "Watches of the workload watch, subscribers of config.")
+    @Option(names = "--watchers", description = "Number of watches in the watch workload, and of subscribers in the config workload.")
     private int watchers = 1_000;
 
-    @Option(names = "--watchers-per-stream", description = "Watches on one stream.")
+    @Option(names = "--watchers-per-stream", description = "Number of watches per stream.")
     private int watchersPerStream = 100;
 
     @Option(
             names = {"-o", "--output"},
-            description = "table or json.")
+            description = "Output format: table or json.")
     private String output = "table";
 
     @Override
@@ -152,7 +153,7 @@ final class RunCommand implements Callable<Integer> {
         Proof proof = new Proof(authorities, certificate, key, Proof.token(token));
         try (Connections open = new Connections(targets, connections, threads, proof)) {
             for (String name : workloads) {
-                // Only the first workload meets a cold cluster.
+                // Only the first workload runs on a cold cluster.
                 boolean cold = measurements.isEmpty() && !servers.pids().isEmpty() && warm.compareTo(COLD) >= 0;
                 Plan plan = new Plan(clients, rate, warm, Duration.ofSeconds(seconds), cold ? COLD : Duration.ZERO);
                 try (Workload workload = Workloads.named(name, open, settings, clients, driver)) {

@@ -33,45 +33,47 @@ import java.util.function.ToDoubleFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code bench security}: what encryption and rights cost. */
+/** {@code bench security}: measures the cost of TLS and access control. */
 @Command(
         name = "security",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
         description =
-                "Puts and gets on an open cluster and on one with TLS and rights, in turns; then puts while others log in.")
+                "Runs puts and gets alternately on an unsecured cluster and on one with TLS and access"
+                        + " control. Then runs puts during concurrent logins.")
 final class SecurityCommand implements Callable<Integer> {
     private static final String OPEN = "open";
-    private static final String SECURED = "TLS and rights";
-    private static final String LOGINS = ", while others log in";
+    private static final String SECURED = "TLS and RBAC";
+    private static final String LOGINS = ", with concurrent logins";
     private static final String PASSWORD = "bench-password";
 
-    /** What can be measured by itself: each wants minutes of warming up. */
+    /** The parts of the benchmark. Each needs minutes of warm-up, so each can be run separately. */
     enum Part {
         GET,
         PUT,
         LOGINS
     }
 
-    @Option(names = "--parts", split = ",", description = "What is measured: get, put, logins.")
+    @Option(names = "--parts", split = ",", description = "Parts to run: get, put, logins.")
     private Set<Part> parts = EnumSet.allOf(Part.class);
 
-    @Option(names = "--blocks", description = "How often each is measured.")
+    @Option(names = "--blocks", description = "Number of repetitions.")
     private int blocks = 3;
 
-    @Option(names = "--seconds", description = "How long each time.")
+    @Option(names = "--seconds", description = "Length of each measurement interval.")
     private int seconds = 10;
 
     @Option(
             names = "--warmup",
             description =
-                    "Seconds of each work on each cluster before it is measured: the JVMs compile for a minute or two.")
+                    "Seconds of warm-up for each workload on each cluster. JIT compilation takes a"
+                            + " minute or two.")
     private int warmUp = 90;
 
-    @Option(names = "--clients", description = "Logical clients.")
+    @Option(names = "--clients", description = "Number of logical clients.")
     private int clients = 64;
 
-    @Option(names = "--logins", description = "Logins in a minute.")
+    @Option(names = "--logins", description = "Logins per minute.")
     private int logins = 1_000;
 
     private final Map<String, List<Measurement>> found = new TreeMap<>();
@@ -140,13 +142,13 @@ final class SecurityCommand implements Callable<Integer> {
             var unused = connections.ask(1, AccessGrpc.getLoginMethod(), login).thenRun(answered::incrementAndGet);
         };
         Side with = new Side(SECURED + LOGINS, connections, cluster);
-        // The first logins have the JVMs compile the way of a change anew.
+        // The first logins make the JVMs recompile the write path.
         whileRepeating(logIn, () -> run("put", with, warmUp));
         for (int block = 0; block < blocks; block++) {
             measure("put", new Side(SECURED + ", again", connections, cluster));
             whileRepeating(logIn, () -> measure("put", with));
         }
-        System.err.printf(Locale.ROOT, "bench: %d logins were answered%n", answered.get());
+        System.err.printf(Locale.ROOT, "bench: %d logins succeeded%n", answered.get());
     }
 
     private void whileRepeating(Runnable logIn, Runnable work) {

@@ -9,13 +9,13 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code bench summary}: the table of docs/internals/performance.md. */
+/** {@code bench summary}: produces the table in docs/internals/performance.md. */
 @Command(
         name = "summary",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
-        description = "Measures Store beside etcd on fresh three-node clusters, cold and warm, and prints one table. "
-                + "Run bench/build-etcd first to compare with the newest etcd.")
+        description = "Benchmarks Store and etcd on fresh three-node clusters, cold and warm, and prints one table."
+                + " Run bench/build-etcd first to compare with the newest etcd.")
 final class SummaryCommand implements Callable<Integer> {
     @Option(
             names = "--systems",

@@ -9,30 +9,31 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code bench xds}: what it takes to steer many proxies. */
+/** {@code bench xds}: measures the cost of serving xDS to many proxies. */
 @Command(
         name = "xds",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
         description =
-                "Connects proxies to a cluster of three, changes endpoints, and has all proxies come back at once.")
+                "Connects simulated proxies to a three-node cluster, changes endpoints, and then"
+                        + " reconnects all proxies at once.")
 final class XdsCommand implements Callable<Integer> {
-    @Option(names = "--proxies", description = "Clients, all at one member.")
+    @Option(names = "--proxies", description = "Number of proxies, all connected to one member.")
     private int proxies = 1_000;
 
-    @Option(names = "--services", description = "Services of the cluster.")
+    @Option(names = "--services", description = "Number of services.")
     private int services = 2_000;
 
-    @Option(names = "--endpoints", description = "Instances of all services together.")
+    @Option(names = "--endpoints", description = "Total number of instances.")
     private int endpoints = 20_000;
 
-    @Option(names = "--followers", description = "Clients that follow each service.")
+    @Option(names = "--followers", description = "Number of proxies that subscribe to each service.")
     private int followers = 100;
 
-    @Option(names = "--changes", description = "Changes of one endpoint, one after the other.")
+    @Option(names = "--changes", description = "Number of sequential changes, each of one endpoint.")
     private int changes = 500;
 
-    @Option(names = "--warmup", description = "Changes before that, while the JVMs compile.")
+    @Option(names = "--warmup", description = "Number of warm-up changes.")
     private int warmUp = 500;
 
     @Override
@@ -54,7 +55,8 @@ final class XdsCommand implements Callable<Integer> {
                 System.out.println(fleet.change(changes));
                 System.out.printf(
                         Locale.ROOT,
-                        "a change that no proxy follows takes %.2f ms of the member's CPU, %.2f ms before they came%n",
+                        "a change without subscribers takes %.2f ms of the member's CPU time; %.2f ms"
+                                + " before the proxies connected%n",
                         fleet.changeOthers(changes),
                         without);
                 System.out.println(fleet.reconnect());

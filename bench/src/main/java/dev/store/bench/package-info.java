@@ -1,4 +1,4 @@
-/** Micro-benchmarks and the load driver. */
+/** The {@code bench} command and its subcommands. */
 @NullMarked
 package dev.store.bench;
 

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A second of the loads by etcd's protocol, on three real etcd processes and on three of Store's. */
+/**
+ * Runs each workload for a second over etcd's protocol, against three real etcd processes and three Store processes.
+ */
 @Timeout(480)
 @Tag("long")
 class CompareIT {

@@ -21,7 +21,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A second of each workload on one real node. */
+/** Runs each workload for a second against one real node. */
 @Timeout(180)
 class LoadIT {
     private static final LoadSettings SETTINGS =

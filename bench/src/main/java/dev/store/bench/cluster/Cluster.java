@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A fresh cluster of real node processes on loopback, in a temporary folder that goes away with it. */
+/** A fresh cluster of real processes on loopback. Its temporary directory is deleted when it is closed. */
 public abstract class Cluster implements AutoCloseable {
     private static final Duration START = Duration.ofSeconds(90);
     private static final long POLL_NANOS = 50_000_000;
@@ -27,12 +27,12 @@ public abstract class Cluster implements AutoCloseable {
     private final Thread cleanup = new Thread(this::destroy, "bench-cluster-cleanup");
     private boolean destroyed;
 
-    /** Takes a folder and so many ports for each node, the first of which is for clients. */
+    /** Creates the directory and picks {@code portsEach} free ports per node. The first is the client port. */
     Cluster(int size, int portsEach) {
         try {
             folder = Files.createTempDirectory("store-bench-");
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot create a temporary folder", e);
+            throw new UncheckedIOException("cannot create a temporary directory", e);
         }
         this.portsEach = portsEach;
         ports = FreePorts.take(portsEach * size);
@@ -42,27 +42,27 @@ public abstract class Cluster implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(cleanup);
     }
 
-    /** host:port of each node, for clients. */
+    /** Returns the client endpoint of each node, as host:port. */
     public final List<String> endpoints() {
         return endpoints;
     }
 
-    /** Process ids of the nodes that run, in the order of their endpoints. */
+    /** Returns the process ids of the running nodes, in the order of their endpoints. */
     public final List<Long> pids() {
         return nodes.stream().filter(NodeProcess::isAlive).map(NodeProcess::pid).toList();
     }
 
-    /** The folder of everything. */
+    /** Returns the directory that holds the files of all nodes. */
     public final Path folder() {
         return folder;
     }
 
-    /** Fails if a node has ended. */
+    /** Throws if a node has exited. */
     public final void checkAlive() {
         nodes.forEach(NodeProcess::checkAlive);
     }
 
-    /** Number of the node that leads; waits for one. */
+    /** Waits for a leader and returns its node number. */
     public final int leader() {
         long deadline = System.nanoTime() + START.toNanos();
         while (System.nanoTime() < deadline) {
@@ -76,19 +76,19 @@ public abstract class Cluster implements AutoCloseable {
         throw new ClusterException("no leader after " + START.toSeconds() + " s" + logs());
     }
 
-    /** Ends a node with SIGKILL. */
+    /** Kills a node with SIGKILL. */
     public final void kill(int node) {
         nodes.get(node).close();
     }
 
-    /** Ends all nodes with SIGTERM and waits until they are gone. */
+    /** Sends SIGTERM to all nodes and waits until they have exited. */
     public final void stop() {
         nodes.forEach(NodeProcess::askToEnd);
         nodes.forEach(NodeProcess::awaitEnd);
         nodes.clear();
     }
 
-    /** Starts all nodes on what their folders hold, and does not wait for them. */
+    /** Starts all nodes on their existing data, without waiting for them. */
     public final void launch() {
         for (int node = 0; node < endpoints.size(); node++) {
             Path own = folder.resolve(name(node));
@@ -120,25 +120,25 @@ public abstract class Cluster implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(cleanup);
         } catch (IllegalStateException e) {
-            // The JVM is ending: the hook runs anyway.
+            // The JVM is shutting down, so the hook runs anyway.
         }
         destroy();
     }
 
-    /** What to run, and with what in its environment, for a node with this folder of its own. */
+    /** Returns the command line and environment of a node whose directory is {@code own}. */
     abstract NodeCommand command(int node, Path own) throws IOException;
 
-    /** What a node says of itself now. */
+    /** Asks a node for its current role. */
     abstract Role role(int node);
 
-    /** A node knows no leader or cannot be asked, follows, or leads. */
+    /** The role of a node. It is {@code UNKNOWN} if the node is unreachable or knows no leader. */
     enum Role {
         UNKNOWN,
         FOLLOWER,
         LEADER
     }
 
-    /** Starts the nodes of a new cluster and waits until it is ready; on failure nothing of it is left. */
+    /** Starts the nodes of a new cluster and waits until it is ready. Cleans up if that fails. */
     static <C extends Cluster> C started(C cluster) {
         try {
             cluster.launch();
@@ -158,14 +158,14 @@ public abstract class Cluster implements AutoCloseable {
         return endpoints.size();
     }
 
-    /** One of a node's ports. */
+    /** Returns one of a node's ports. */
     final int port(int node, int number) {
         return ports.get(portsEach * node + number);
     }
 
-    /** The last lines that each node has logged. */
+    /** Returns the last log lines of each node. */
     public final String logs() {
-        return "; the logs end:\n" + nodes.stream().map(NodeProcess::logTail).collect(Collectors.joining("\n--\n"));
+        return "; last log lines:\n" + nodes.stream().map(NodeProcess::logTail).collect(Collectors.joining("\n--\n"));
     }
 
     private synchronized void destroy() {

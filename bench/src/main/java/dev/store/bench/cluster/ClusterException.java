@@ -1,6 +1,6 @@
 package dev.store.bench.cluster;
 
-/** The cluster under load could not be started, or has failed. */
+/** Thrown when the cluster under test cannot be started or has failed. */
 public final class ClusterException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -12,7 +12,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** A cluster made by {@code store cluster start}, with or without {@code --secure}, in a temporary folder that goes away with it. */
+/**
+ * A cluster started by {@code store cluster start}, with or without {@code --secure}. Its temporary directory is
+ * deleted when it is closed.
+ */
 public final class CommandCluster implements AutoCloseable {
     private static final Pattern PID = Pattern.compile("\"pid\": ?(\\d+)");
     private static final Pattern ENDPOINT = Pattern.compile("\"endpoint\": ?\"([^\"]+)\"");
@@ -23,7 +26,7 @@ public final class CommandCluster implements AutoCloseable {
     private final Path folder;
     private final List<String> endpoints;
     private final List<Long> pids;
-    /** Nodes outlive who has started them, so ^C must end them too. */
+    /** The nodes outlive the process that started them, so this shutdown hook stops them on ^C. */
     private final Thread interrupted = new Thread(this::destroy, "bench-interrupted");
 
     private CommandCluster(Path home, Path folder, String told) {
@@ -57,27 +60,27 @@ public final class CommandCluster implements AutoCloseable {
         }
     }
 
-    /** host:port of each node. */
+    /** Returns the client endpoint of each node, as host:port. */
     public List<String> endpoints() {
         return endpoints;
     }
 
-    /** Their processes. */
+    /** Returns the process ids of the nodes. */
     public List<Long> pids() {
         return pids;
     }
 
-    /** Where their data is. */
+    /** Returns the directory that holds the data of all nodes. */
     public Path folder() {
         return folder;
     }
 
-    /** Who vouches for the nodes of a secured cluster. */
+    /** Returns the CA certificate of a secured cluster. */
     public File authorities() {
         return folder.resolve("certificates/ca.pem").toFile();
     }
 
-    /** The token of its administrator. */
+    /** Returns the administrator token of a secured cluster. */
     public String token() {
         try {
             return Files.readString(folder.resolve("administrator.token")).strip();
@@ -97,7 +100,7 @@ public final class CommandCluster implements AutoCloseable {
             run(home, folder, List.of("cluster", "destroy", "--dir", folder.toString(), "--yes"));
             Files.deleteIfExists(contexts(folder));
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot end the cluster in " + folder, e);
+            throw new UncheckedIOException("cannot destroy the cluster in " + folder, e);
         }
     }
 
@@ -117,13 +120,13 @@ public final class CommandCluster implements AutoCloseable {
                 new ArrayList<>(List.of(home.resolve(LocalCluster.LAUNCHER).toString()));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
-        // The user's own contexts are left alone.
+        // Do not modify the user's own contexts file.
         builder.environment().put("STORE_CONFIG", contexts(folder).toString());
         Process process = builder.start();
         String told = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         try {
             if (process.waitFor() != 0) {
-                throw new ClusterException(String.join(" ", command) + " ended with " + process.exitValue());
+                throw new ClusterException(String.join(" ", command) + " exited with " + process.exitValue());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

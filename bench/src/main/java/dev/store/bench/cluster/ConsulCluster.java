@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A cluster of Consul's servers, with defaults but for the connections that one host may have, 200 of them, and for the look
- * for newer versions.
+ * A cluster of Consul servers. It uses the defaults, except that it raises the limit of 200 connections per client host
+ * and disables the update check.
  */
 public final class ConsulCluster extends Cluster {
     private static final int GOSSIP = 1;
@@ -53,7 +53,7 @@ public final class ConsulCluster extends Cluster {
                 "-grpc-port=-1",
                 "-retry-interval=1s",
                 "-hcl=limits { http_max_conns_per_client = 100000 }",
-                // Nobody outside this machine is asked for anything.
+                // Do not contact any other machine.
                 "-hcl=disable_update_check = true"));
         for (int other = 0; other < size(); other++) {
             words.add("-retry-join=127.0.0.1:" + port(other, GOSSIP));
@@ -77,7 +77,7 @@ public final class ConsulCluster extends Cluster {
             return Role.UNKNOWN;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ClusterException("interrupted while " + name(node) + " was asked for its leader");
+            throw new ClusterException("interrupted while asking " + name(node) + " for its leader");
         }
     }
 }

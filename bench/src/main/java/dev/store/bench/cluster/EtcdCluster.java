@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A cluster of real etcd processes, with defaults but for a quota that a run cannot reach. */
+/** A cluster of real etcd processes. It uses the defaults, except for a quota that a run cannot reach. */
 public final class EtcdCluster extends Cluster {
-    /** What differs from the defaults, besides names and addresses. */
+    /** The options that differ from the defaults, apart from names and addresses. */
     public static final String OPTIONS = "--quota-backend-bytes=8589934592";
 
     private final Path program;
@@ -23,7 +23,7 @@ public final class EtcdCluster extends Cluster {
         this.program = program;
     }
 
-    /** Where the program is. */
+    /** Returns the path of the etcd binary, if it is on the {@code PATH}. */
     public static Optional<Path> find() {
         return Programs.onPath("etcd");
     }

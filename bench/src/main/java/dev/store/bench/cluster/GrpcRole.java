@@ -10,7 +10,7 @@ import java.util.function.Function;
 final class GrpcRole {
     private GrpcRole() {}
 
-    /** What the node at an endpoint says over a connection of its own; unknown if it does not answer. */
+    /** Queries a node over a new connection. Returns {@code UNKNOWN} if the call fails. */
     static Role ask(String endpoint, Function<ManagedChannel, Role> question) {
         ManagedChannel channel = NettyChannelBuilder.forTarget(endpoint)
                 .directExecutor()

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A cluster of Store's own nodes, started as users start them, by {@code bin/store}. */
+/** A cluster of Store nodes, started with {@code bin/store} as users start them. */
 public final class LocalCluster extends Cluster {
     /** The launcher of the packaged layout, relative to the checkout. */
     static final String LAUNCHER = "store-dist/target/store/bin/store";

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How a node is started.
+ * The command that starts a node.
  *
  * @param words the program and its arguments
- * @param environment what is added to the environment of this process
+ * @param environment variables to add to the environment of this process
  */
 record NodeCommand(List<String> words, Map<String, String> environment) {
     NodeCommand {

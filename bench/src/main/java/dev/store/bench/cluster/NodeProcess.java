@@ -9,10 +9,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One node as a process.
+ * The operating system process of one node.
  *
- * <p>It ends with this JVM: in a shutdown hook, and where {@code setpriv} exists also when this JVM is killed. The
- * kernel ties that signal to the thread that forked (prctl(2)), so it is only asked for on the main thread.
+ * <p>The process stops when this JVM exits: through a shutdown hook and, where {@code setpriv} exists, also when this
+ * JVM is killed. The kernel ties that signal to the thread that forked (prctl(2)), so nodes must be started on the main
+ * thread.
  */
 final class NodeProcess implements AutoCloseable {
     private static final Path SETPRIV = Path.of("/usr/bin/setpriv");
@@ -27,7 +28,7 @@ final class NodeProcess implements AutoCloseable {
         this.process = process;
     }
 
-    /** Starts a node in a folder of its own. */
+    /** Starts a node in its own directory. */
     static NodeProcess start(String name, Path folder, NodeCommand command) throws IOException {
         List<String> words = new ArrayList<>();
         if (Files.isExecutable(SETPRIV)) {
@@ -39,13 +40,15 @@ final class NodeProcess implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectInput(ProcessBuilder.Redirect.from(new java.io.File("/dev/null")))
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log(folder).toFile()));
-        // What a shell has set for another etcd is not meant for this one.
+        // Do not inherit settings that the shell has for another etcd.
         builder.environment().keySet().removeIf(variable -> variable.startsWith("ETCD_"));
         builder.environment().putAll(command.environment());
         return new NodeProcess(name, folder, builder.start());
     }
 
-    /** The process id: {@code setpriv} and {@code bin/store} replace themselves by the node. */
+    /**
+     * Returns the node's process id. {@code setpriv} and {@code bin/store} exec the node, so the id does not change.
+     */
     long pid() {
         return process.pid();
     }
@@ -59,7 +62,7 @@ final class NodeProcess implements AutoCloseable {
         process.destroy();
     }
 
-    /** Waits until it has ended; kills it if that takes long. */
+    /** Waits for the process to exit, and kills it after 30 seconds. */
     void awaitEnd() {
         try {
             if (!process.waitFor(30, TimeUnit.SECONDS)) {
@@ -71,15 +74,15 @@ final class NodeProcess implements AutoCloseable {
         }
     }
 
-    /** Fails with the end of the log if the process has ended. */
+    /** Throws, with the last log lines, if the process has exited. */
     void checkAlive() {
         if (!process.isAlive()) {
-            throw new ClusterException("node " + name + " has ended with exit code " + process.exitValue()
-                    + "; its log ends:\n" + logTail());
+            throw new ClusterException("node " + name + " exited with code " + process.exitValue()
+                    + "; last log lines:\n" + logTail());
         }
     }
 
-    /** The last lines that it printed. */
+    /** Returns the last lines of the process's output. */
     String logTail() {
         try {
             List<String> lines = Files.readAllLines(log(folder), StandardCharsets.UTF_8);

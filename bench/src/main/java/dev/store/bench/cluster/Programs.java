@@ -5,11 +5,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Programs of other systems that are installed on this machine. */
+/** Finds the binaries of other systems on this machine. */
 public final class Programs {
     private Programs() {}
 
-    /** Where the program of a name is, in the first folder of the {@code PATH} that has it. */
+    /** Returns the first executable with this name on the {@code PATH}. */
     public static Optional<Path> onPath(String name) {
         for (String folder : String.valueOf(System.getenv("PATH")).split(File.pathSeparator, -1)) {
             Path program = Path.of(folder, name);

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A cluster of real ZooKeeper processes, from the class path of this one, with the recommended basic configuration. */
+/** An ensemble of real ZooKeeper processes with the recommended basic configuration, run from this JVM's class path. */
 public final class ZookeeperCluster extends Cluster {
-    /** What differs from the defaults, besides names, addresses and what every ensemble must say. */
+    /** The options that differ from the defaults, apart from names, addresses and mandatory settings. */
     public static final String OPTIONS = "-Xmx1g, maxClientCnxns=0, no admin server";
 
     private static final int ANSWER_MILLIS = 2_000;
@@ -23,7 +23,7 @@ public final class ZookeeperCluster extends Cluster {
         super(size, 3);
     }
 
-    /** Starts a cluster and waits until each node follows or leads. */
+    /** Starts a cluster and waits until each node is a follower or the leader. */
     public static ZookeeperCluster start(int size) {
         return started(new ZookeeperCluster(size));
     }
@@ -58,7 +58,7 @@ public final class ZookeeperCluster extends Cluster {
                 Map.of());
     }
 
-    /** The answer to {@code srvr}, one of ZooKeeper's words of four letters, tells what a node is. */
+    /** Reads the role from the response to ZooKeeper's four-letter command {@code srvr}. */
     @Override
     Role role(int node) {
         try (Socket socket = new Socket()) {

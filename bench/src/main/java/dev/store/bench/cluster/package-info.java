@@ -1,4 +1,4 @@
-/** Starts the built distribution as a cluster of processes on loopback. */
+/** Starts clusters of Store, etcd, Consul and ZooKeeper as processes on loopback. */
 @NullMarked
 package dev.store.bench.cluster;
 

@@ -4,13 +4,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Bars of one figure: a group for each workload, a bar for each system, each group by its own scale. */
+/**
+ * An SVG bar chart of one metric, with a group for each workload and a bar for each system. Each group has its own
+ * scale.
+ */
 final class Bars {
     private static final int WIDTH = 1_000;
     private static final int LABELS = 360;
     private static final int ROW = 17;
     private static final int GAP = 9;
-    /** Room for the number and the factor behind a bar. */
+    /** Space for the value and the factor to the right of a bar. */
     private static final int BEHIND = 250;
 
     private final Results results;
@@ -19,7 +22,7 @@ final class Bars {
         this.results = results;
     }
 
-    /** The drawing; empty if no line of these has the figure. */
+    /** Returns the chart, or an empty string if none of the lines has the metric. */
     String svg(List<Results.Line> lines, Metric metric) {
         StringBuilder svg = new StringBuilder();
         int y = 4;

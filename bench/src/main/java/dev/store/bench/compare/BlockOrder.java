@@ -5,13 +5,13 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The order of the systems in a block: A B C, then C B A, and so on, so that what drifts with time, such as the machine's
- * temperature or a neighbour's load, favours none of them.
+ * Alternates the order of the systems from block to block: A B C, then C B A, and so on. Drift over time, such as the
+ * machine's temperature or a neighbour's load, then favours no system.
  */
 public final class BlockOrder {
     private BlockOrder() {}
 
-    /** The order in the block of a number, the first being 1. */
+    /** Returns the order in a block. Blocks are numbered from 1. */
     public static <T> List<T> of(List<T> systems, int block) {
         List<T> order = new ArrayList<>(systems);
         if (block % 2 == 0) {

@@ -4,7 +4,7 @@ import dev.store.bench.work.Work;
 import java.util.List;
 import java.util.Map;
 
-/** The results as a page that needs nothing but itself. */
+/** Renders the results of a comparison as a self-contained HTML page. */
 final class ComparePage {
     private static final String STYLE = """
             body { font: 15px/1.45 system-ui, sans-serif; margin: 2em auto; max-width: 1100px; padding: 0 1em; color: #1b1f24; }
@@ -34,34 +34,34 @@ final class ComparePage {
 
     String html() {
         StringBuilder html = new StringBuilder("<!doctype html><html lang='en'><head><meta charset='utf-8'>");
-        html.append("<title>Store side by side</title><style>").append(STYLE).append("</style></head><body>\n");
-        html.append("<h1>Store side by side with others</h1>\n").append(whatRan());
+        html.append("<title>Store compared with other systems</title><style>").append(STYLE).append("</style></head><body>\n");
+        html.append("<h1>Store compared with other systems</h1>\n").append(whatRan());
         for (Results.Failure failure : results.failures()) {
             html.append("<p class='error'>")
                     .append(Html.escape("block " + failure.block() + ", "
                             + failure.peer().label() + ", " + failure.what() + ": " + failure.message()))
                     .append("</p>\n");
         }
-        bars(html, "CPU time of all nodes for one operation, in microseconds", Metric.SERVER_CPU, Phase.FULL);
-        bars(html, "In a second, each client as fast as it can", Metric.PER_SECOND, Phase.FULL);
+        bars(html, "CPU time of all nodes per operation, in microseconds", Metric.SERVER_CPU, Phase.FULL);
+        bars(html, "Maximum throughput, per second", Metric.PER_SECOND, Phase.FULL);
         bars(
                 html,
-                "Latency at the 99th percentile in ms, at half of what the slowest system took",
+                "p99 latency in ms, at half the throughput of the slowest system",
                 Metric.P99,
                 Phase.STEADY);
         bars(html, "Median latency in ms at the same load", Metric.P50, Phase.STEADY);
         bars(
                 html,
-                "Hand-over of a lock that all want, median in ms: from giving it back to having it",
+                "Median hand-over time of a contended lock in ms, from release to the next grant",
                 Metric.HAND_OVER_P50,
                 Phase.FULL);
-        bars(html, "Bytes written to disk for one operation, three nodes together", Metric.DISK, Phase.FULL);
-        bars(html, "Once: how long it took, in ms", Metric.MILLIS, Phase.ONCE);
+        bars(html, "Bytes written to disk per operation, by all three nodes", Metric.DISK, Phase.FULL);
+        bars(html, "Duration of one-time events, in ms", Metric.MILLIS, Phase.ONCE);
         bars(html, "Resident memory of the largest node in MiB", Metric.RESIDENT, Phase.ONCE);
         curves(html);
         CompareTable table = new CompareTable(results);
-        table(html, "All figures: medians of the blocks", table.loads());
-        table(html, "What happens once", table.events());
+        table(html, "All results: medians of the blocks", table.loads());
+        table(html, "One-time events", table.events());
         return html.append("</body></html>\n").toString();
     }
 
@@ -77,11 +77,12 @@ final class ComparePage {
                 .append(Html.escape(peer.label() + ": " + peer.description()))
                 .append("</li>"));
         html.append(String.format(
-                "<li>load and nodes on one machine, one cluster at a time, all write through to the disk (fsync); "
-                        + "keys of 8 bytes out of %d, values of %d bytes; clients spread over all nodes</li>"
-                        + "<li>%d blocks, the order of the systems turned in every second one; a stretch of %d s after "
-                        + "%d s of warm-up, %d s on a fresh cluster; figures are medians of the blocks, factors medians "
-                        + "of the factors to %s within a block, with the least and the most</li>",
+                "<li>The load generator and the nodes share one machine, and one cluster runs at a time."
+                        + " All systems sync to disk (fsync). Keys have 8 bytes and are drawn from %d; values have"
+                        + " %d bytes. Clients are spread over all nodes.</li><li>%d blocks, with the systems in"
+                        + " alternating order. Each interval lasts %d s, after a warm-up of %d s, or %d s on a"
+                        + " fresh cluster. Results are medians of the blocks. Factors are relative to %s within a"
+                        + " block, and are shown as median, minimum and maximum.</li>",
                 setup.sizes().keySpace(),
                 setup.sizes().valueBytes(),
                 setup.blocks(),
@@ -100,7 +101,7 @@ final class ComparePage {
                 results.lines().stream().filter(line -> line.phase() == phase).toList();
         section(
                 html,
-                title + (metric.moreIsBetter() ? " (more is better)" : " (less is better)"),
+                title + (metric.moreIsBetter() ? " (higher is better)" : " (lower is better)"),
                 new Bars(results).svg(lines, metric));
     }
 
@@ -111,7 +112,7 @@ final class ComparePage {
                 drawings.append(new Curve(results, work, metric).svg());
             }
         }
-        section(html, "With more and more of them", drawings.toString());
+        section(html, "Scaling curves", drawings.toString());
     }
 
     private static void table(StringBuilder html, String title, List<List<String>> rows) {

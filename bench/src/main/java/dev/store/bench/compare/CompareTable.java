@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The results as tables for people, which are Markdown too. */
+/** Renders the results of a comparison as Markdown tables that are also readable in a terminal. */
 final class CompareTable {
     private static final List<Metric> OF_LOADS = List.of(
             Metric.PER_SECOND,
@@ -19,7 +19,7 @@ final class CompareTable {
             Metric.DISK,
             Metric.RESIDENT,
             Metric.OTHERS);
-    /** Those that are held against the base system's beside the figure. */
+    /** The metrics that get a column with the factor relative to the base system. */
     private static final List<Metric> COMPARED = List.of(Metric.PER_SECOND, Metric.SERVER_CPU, Metric.P50, Metric.P99);
 
     private final Results results;
@@ -28,7 +28,7 @@ final class CompareTable {
         this.results = results;
     }
 
-    /** Both tables, and what failed. */
+    /** Returns both tables, followed by the failures. */
     String text() {
         StringBuilder text = new StringBuilder();
         List<List<String>> loads = loads();
@@ -53,14 +53,14 @@ final class CompareTable {
         return text.toString();
     }
 
-    /** Rows of the loads, the head first. */
+    /** Returns the rows of the sustained workloads, starting with the header. */
     List<List<String>> loads() {
         List<List<String>> rows = new ArrayList<>();
         List<String> head = new ArrayList<>(List.of("workload", "load", "system"));
         for (Metric metric : OF_LOADS) {
             head.add(metric.title());
             if (COMPARED.contains(metric)) {
-                head.add("to " + results.setup().base().label());
+                head.add("vs. " + results.setup().base().label());
             }
         }
         rows.add(head);
@@ -74,7 +74,7 @@ final class CompareTable {
         return rows;
     }
 
-    /** Rows of what happens once, the head first. */
+    /** Returns the rows of the one-time events, starting with the header. */
     List<List<String>> events() {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of(
@@ -84,7 +84,7 @@ final class CompareTable {
                 "least",
                 "most",
                 "unit",
-                "to " + results.setup().base().label()));
+                "vs. " + results.setup().base().label()));
         for (Results.Line line : results.lines()) {
             if (line.phase() == Phase.ONCE) {
                 for (Peer peer : results.setup().peers()) {
@@ -100,7 +100,7 @@ final class CompareTable {
     private Optional<List<String>> row(Results.Line line, Peer peer, List<Metric> metrics) {
         if (results.isWithout(peer, line.job())) {
             List<String> row =
-                    new ArrayList<>(List.of(line.job().label(), line.phase().title(), peer.label(), "no close form"));
+                    new ArrayList<>(List.of(line.job().label(), line.phase().title(), peer.label(), "no equivalent"));
             int width = 3 + metrics.size() + COMPARED.size();
             while (row.size() < width) {
                 row.add("");

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Measures the systems of a setup side by side, one cluster at a time. */
+/** Runs a comparison: measures each system of a {@link Setup}, one cluster at a time. */
 public final class Comparison {
     private final Setup setup;
     private final PrintStream progress;
     private final Results results;
     private final Map<String, Object> machine = new LinkedHashMap<>();
 
-    /** A comparison that tells on a stream how far it is. */
+    /** Creates a comparison that reports its progress to a stream. */
     public Comparison(Setup setup, PrintStream progress) {
         this.setup = setup;
         this.progress = progress;
@@ -29,7 +29,7 @@ public final class Comparison {
     /**
      * Measures all blocks.
      *
-     * @param afterBlock is run after each, so that what has been measured can be kept
+     * @param afterBlock runs after each block, so that the caller can save the results so far
      */
     public void run(Runnable afterBlock) {
         for (int block = 1; block <= setup.blocks(); block++) {
@@ -69,22 +69,22 @@ public final class Comparison {
         }
     }
 
-    /** Whether something gave an error instead of a figure. */
+    /** Returns whether any measurement failed. */
     public boolean hasFailures() {
         return !results.failures().isEmpty();
     }
 
-    /** The results for a terminal, and as Markdown. */
+    /** Returns the results as Markdown tables. */
     public String table() {
         return new CompareTable(results).text();
     }
 
-    /** The results for programs. */
+    /** Returns the results as JSON. */
     public String json() {
         return Json.of(results.asMap(machine)) + "\n";
     }
 
-    /** The results as a page that needs nothing but itself. */
+    /** Returns the results as a self-contained HTML page. */
     public String page() {
         return new ComparePage(results, machine).html();
     }

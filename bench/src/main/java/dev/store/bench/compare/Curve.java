@@ -9,9 +9,12 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** How a figure of one work changes with the number of those that take part; both axes are logarithmic. */
+/**
+ * An SVG scaling curve: one metric of one workload by the number of clients, watchers or keys. Both axes are
+ * logarithmic.
+ */
 final class Curve {
-    /** Fewer points are no curve. */
+    /** The minimum number of points of a curve. */
     static final int FEWEST = 3;
 
     private static final int WIDTH = 480;
@@ -31,10 +34,10 @@ final class Curve {
         this.metric = metric;
     }
 
-    /** A point of a system's line. */
+    /** One point on the curve of a system. */
     private record Point(int count, double value) {}
 
-    /** The lines of a work under full load, one for each number of those that take part. */
+    /** Returns the workload's results at maximum throughput, one for each size. */
     private List<Results.Line> lines() {
         TreeMap<Integer, Results.Line> byCount = new TreeMap<>();
         for (Results.Line line : results.lines()) {
@@ -45,7 +48,7 @@ final class Curve {
         return List.copyOf(byCount.values());
     }
 
-    /** The drawing; empty if there are too few points. */
+    /** Returns the chart, or an empty string if there are too few points. */
     String svg() {
         List<Results.Line> lines = lines();
         List<Point> all = new ArrayList<>();
@@ -93,7 +96,7 @@ final class Curve {
         return svg.append("</svg>").toString();
     }
 
-    /** Works that were measured with enough different numbers. */
+    /** Returns the workloads that were measured at enough sizes for a curve. */
     static List<Work> worksOf(Results results) {
         return results.setup().jobs().stream()
                 .map(Job::work)

@@ -21,11 +21,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
-/** Times what happens once, on a cluster of its own each. */
+/** Measures one-time events such as failover and start-up, each on a fresh cluster. */
 final class EventStage {
     private static final Duration LONGEST = Duration.ofMinutes(2);
     private static final Duration SETTLE = Duration.ofSeconds(5);
-    /** What a client waits for an answer that asks again and again. */
+    /** The timeout of each attempt of a polling client. */
     private static final Duration IMPATIENT = Duration.ofMillis(200);
 
     private static final long PAUSE_NANOS = 2_000_000;
@@ -43,7 +43,7 @@ final class EventStage {
         this.block = block;
     }
 
-    /** Measures a system; a failure is noted. */
+    /** Measures one system, and records a failure instead of throwing it. */
     void measure(Peer peer, Job job) {
         progress.printf("bench: block %d, %s: %s%n", block, peer.label(), job.label());
         try (Cluster cluster = peer.start(setup.home())) {
@@ -55,11 +55,11 @@ final class EventStage {
                         case STARTUP -> Optional.of(startUp(peer, cluster, job.count()));
                         case MEMORY -> Optional.of(memory(peer, cluster, job.count()));
                         case MEMORY_WATCHED -> memoryWatched(peer, cluster, job.count());
-                        default -> throw new IllegalArgumentException(job.label() + " is a load");
+                        default -> throw new IllegalArgumentException(job.label() + " is not a one-time event");
                     };
             if (value.isEmpty()) {
                 results.hasNone(peer, job);
-                progress.printf("bench: %s: %s: there is no close form%n", peer.label(), job.label());
+                progress.printf("bench: %s: %s: no close form (this system has no equivalent workload)%n", peer.label(), job.label());
                 return;
             }
             boolean memory = job.work() == Work.MEMORY || job.work() == Work.MEMORY_WATCHED;
@@ -82,14 +82,14 @@ final class EventStage {
             long dueNanos = lapse.get().prepare(leases);
             LockSupport.parkNanos(dueNanos - System.nanoTime() - TimeUnit.SECONDS.toNanos(1));
             while (lapse.get().left() > 0) {
-                checkTime(dueNanos, "leases are left");
+                checkTime(dueNanos, "leases have not expired");
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
             return Optional.of(millisSince(dueNanos));
         }
     }
 
-    /** From the signal to the leader until a put has been acknowledged by one of those left. */
+    /** Returns the time from killing the leader until a surviving node acknowledges a put. */
     private double recovery(Peer peer, Cluster cluster, Duration patience) {
         try (Session session = peer.open(cluster, Peer.NODES)) {
             warm(session, cluster);
@@ -98,7 +98,7 @@ final class EventStage {
                     .filter(node -> node != leader)
                     .boxed()
                     .toList();
-            // Both connections are open, as those of a client that has worked before.
+            // Open both connections first, as a running client would have.
             left.forEach(node -> session.put(node, LONGEST).join());
             long start = System.nanoTime();
             cluster.kill(leader);
@@ -107,7 +107,7 @@ final class EventStage {
                     session.put(left.get(attempt % left.size()), patience).join();
                     return millisSince(start);
                 } catch (CompletionException e) {
-                    checkTime(start, "no put is acknowledged");
+                    checkTime(start, "no put was acknowledged");
                     LockSupport.parkNanos(PAUSE_NANOS);
                 }
             }
@@ -123,15 +123,15 @@ final class EventStage {
         while (true) {
             Optional<Integer> open = ports.anyOpen();
             if (open.isPresent()) {
-                // A new session each time: one that was refused would wait before it tries again.
+                // Use a new session each time, because a refused connection would back off before it retries.
                 try (Session session = peer.open(cluster, Peer.NODES)) {
                     session.read(open.get(), Duration.ofSeconds(1)).join();
                     return millisSince(start);
                 } catch (CompletionException e) {
-                    // It listens, and cannot answer yet.
+                    // The node listens, but cannot serve reads yet.
                 }
             }
-            checkTime(start, "no read is answered");
+            checkTime(start, "no read succeeded");
             LockSupport.parkNanos(PAUSE_NANOS);
         }
     }
@@ -170,12 +170,12 @@ final class EventStage {
         }
     }
 
-    /** Load as before any stop in the middle of everyday work: what a JVM compiles late is compiled. */
+    /** Runs puts for a while, so that the event hits JVMs whose hot paths are compiled, as in production. */
     private void warm(Session session, Cluster cluster) {
         Driver driver = new Driver(new Servers(cluster.pids(), cluster.folder()), progress);
         LoadSettings settings = setup.sizes().settings(setup.sizes().keySpace(), 0);
         try (Workload workload = session.workload(WARMING, settings, driver)
-                .orElseThrow(() -> new IllegalStateException("a system without puts"))) {
+                .orElseThrow(() -> new IllegalStateException("this system has no put workload"))) {
             driver.run(
                     workload,
                     new Plan(WARMING.clients(), 0, Duration.ZERO, setup.times().fresh(), Duration.ZERO));

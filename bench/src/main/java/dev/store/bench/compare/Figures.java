@@ -7,14 +7,14 @@ import dev.store.bench.work.Work;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** What of a measurement is compared. */
+/** Extracts the compared metrics from a {@link Measurement}. */
 final class Figures {
-    /** Beyond that a stretch measures how errors are made. */
+    /** Above this error rate, an interval measures the error path instead of the workload. */
     private static final double MOST_ERRORS_PERCENT = 10;
 
     private Figures() {}
 
-    /** The figures of a measured stretch; fails if too much of it failed. */
+    /** Returns the metrics of an interval, and throws if too many of its operations failed. */
     static Map<Metric, Double> of(Work work, Measurement measured) {
         long succeeded = measured.latency().count();
         long failed =

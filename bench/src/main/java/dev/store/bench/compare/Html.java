@@ -2,7 +2,7 @@ package dev.store.bench.compare;
 
 import java.util.List;
 
-/** Pieces of a page. */
+/** Helpers that generate HTML fragments. */
 final class Html {
     private Html() {}
 
@@ -14,7 +14,7 @@ final class Html {
                 .replace("\"", "&quot;");
     }
 
-    /** A table; the first row is its head. */
+    /** Returns a table whose first row is the header. */
     static String table(List<List<String>> rows) {
         StringBuilder table = new StringBuilder("<table>");
         for (int r = 0; r < rows.size(); r++) {

@@ -21,10 +21,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Puts the loads of a stage on one system's fresh cluster, one after the other. */
+/** Runs the workloads of one {@link Stage} in order, on a fresh cluster of one system. */
 final class LoadStage {
     private static final Duration COLD = Duration.ofSeconds(10);
-    /** As in etcd's own benchmark of this delay. */
+    /** The rate that etcd's own benchmark of watch latency uses. */
     private static final double WATCHED_PUTS_PER_SECOND = 100;
 
     private static final int PRELOADING_CONNECTIONS = 6;
@@ -37,7 +37,7 @@ final class LoadStage {
     private final long keySpace;
     private final int block;
 
-    /** @param jobs of the stage, those that share a cluster */
+    /** Creates a runner for those jobs of a stage that share a cluster. */
     LoadStage(Setup setup, Results results, PrintStream progress, Stage stage, List<Job> jobs, int block) {
         this.setup = setup;
         this.results = results;
@@ -49,7 +49,7 @@ final class LoadStage {
         this.block = block;
     }
 
-    /** Measures a system; what fails is noted, and the rest goes on as long as the nodes live. */
+    /** Measures one system. A failed job is recorded, and the others still run while the nodes are alive. */
     void measure(Peer peer) {
         try (Cluster cluster = peer.start(setup.home())) {
             if (stage != Stage.WRITES) {
@@ -68,7 +68,10 @@ final class LoadStage {
         }
     }
 
-    /** Started anew: etcd 3.4.23 copies a buffer on each read that is as large as the last writes made it. */
+    /**
+     * Loads the keys, then restarts the cluster: on each read, etcd 3.4.23 copies a buffer whose size depends on the
+     * preceding writes.
+     */
     private void preload(Peer peer, Cluster cluster) {
         try (Session session = peer.open(cluster, PRELOADING_CONNECTIONS)) {
             session.preload(setup.sizes().settings(keySpace, 0));
@@ -78,7 +81,7 @@ final class LoadStage {
         cluster.awaitReady();
     }
 
-    /** Returns whether the system has such a load at all. */
+    /** Runs one job, and returns whether the system supports it. */
     private boolean measure(Peer peer, Cluster cluster, Job job, boolean fresh) {
         Duration warmUp = fresh ? setup.times().fresh() : setup.times().warmUp();
         boolean fixedRate = job.work() == Work.WATCH_DELAY;
@@ -91,7 +94,7 @@ final class LoadStage {
                 cold ? COLD : Duration.ZERO);
         if (!run(peer, cluster, job, plan)) {
             results.hasNone(peer, job);
-            progress.printf("bench: %s: %s: there is no close form%n", peer.label(), job.label());
+            progress.printf("bench: %s: %s: no close form (this system has no equivalent workload)%n", peer.label(), job.label());
             return false;
         }
         double rate = results.slowest(job, 1) / 2;
@@ -110,7 +113,7 @@ final class LoadStage {
         return true;
     }
 
-    /** What waits for others by design has no latency of its own at half the rate. */
+    /** A workload whose clients wait for each other by design has no meaningful latency at half the rate. */
     private static boolean hasSteadyRate(Work work) {
         return !work.countsEvents() && work != Work.LOCK_CONTENDED;
     }
@@ -121,7 +124,7 @@ final class LoadStage {
                 block,
                 peer.label(),
                 job.label(),
-                plan.rate() > 0 ? String.format(Locale.ROOT, ", %.0f in a second", plan.rate()) : "");
+                plan.rate() > 0 ? String.format(Locale.ROOT, ", %.0f per second", plan.rate()) : "");
         LoadSettings settings = job.work() == Work.PUT_IDLE_WATCHES
                 ? LoadSettings.idle(keySpace, setup.sizes().valueBytes(), job.watchers())
                 : setup.sizes().settings(keySpace, job.watchers());
@@ -147,7 +150,7 @@ final class LoadStage {
         }
     }
 
-    /** CPU time that neither the nodes nor this process take. */
+    /** Measures the CPU time of processes other than the nodes and the load generator. */
     private record Others(long busyMicros, long ownMicros, long startNanos) {
         static Others since(Cluster cluster) {
             return new Others(SystemCpu.busyMicros(), own(cluster), System.nanoTime());

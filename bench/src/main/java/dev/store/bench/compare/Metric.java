@@ -2,29 +2,31 @@ package dev.store.bench.compare;
 
 import java.util.Locale;
 
-/** A figure of a sample. */
+/** A measured quantity of a {@link Sample}. */
 enum Metric {
-    /** Operations, or events where watchers are many, in a second. */
+    /** Operations per second, or events per second for watch workloads. */
     PER_SECOND("per second", true),
-    /** CPU time of all nodes for one of those, in microseconds. */
+    /** CPU time of all nodes per operation or event, in microseconds. */
     SERVER_CPU("server µs/op", false),
-    /** CPU time of the load's process likewise. */
+    /** CPU time of the load generator per operation or event, in microseconds. */
     CLIENT_CPU("client µs/op", false),
     P50("p50 ms", false),
     P99("p99 ms", false),
     P999("p99.9 ms", false),
-    /** From the moment at which a holder begins to give a lock back that others want until the next one has it. */
+    /** Time from the start of the release of a contended lock until the next client holds it. */
     HAND_OVER_P50("hand-over p50 ms", false),
     HAND_OVER_P99("hand-over p99 ms", false),
-    /** Bytes that all nodes wrote to the disk for one operation. */
+    /** Bytes that all nodes wrote to disk per operation. */
     DISK("disk B/op", false),
     /** Resident memory of the largest node in MiB. */
     RESIDENT("RSS MiB", false),
-    /** How long it took, for what happens once. */
+    /** Duration of a one-time event. */
     MILLIS("ms", false),
-    /** Part of the operations that failed, in percent. */
+    /** Percentage of operations that failed. */
     ERRORS("errors %", false),
-    /** Cores that processes took which are neither nodes nor load: how far to trust the rest. */
+    /**
+     * Cores used by processes other than the nodes and the load generator. A high value makes the sample unreliable.
+     */
     OTHERS("other cores", false);
 
     private final String title;
@@ -35,7 +37,7 @@ enum Metric {
         this.moreIsBetter = moreIsBetter;
     }
 
-    /** Its name with the unit. */
+    /** Returns the column title, with the unit. */
     String title() {
         return title;
     }
@@ -44,7 +46,7 @@ enum Metric {
         return moreIsBetter;
     }
 
-    /** Its name for programs. */
+    /** Returns the JSON field name. */
     String key() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -13,11 +13,14 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
-/** Compares two builds of Store in short, alternating turns. That shows smaller differences than separate runs can. */
+/**
+ * Compares two builds of Store in short, alternating runs, which detects smaller differences than separate benchmarks
+ * can.
+ */
 public final class PairedComparison {
     private static final Duration TURN = Duration.ofSeconds(1);
 
-    /** Lets the new connections of a turn reach their steady rate. */
+    /** Lets the new connections of a run reach their steady rate. */
     private static final Duration RAMP_UP = Duration.ofMillis(300);
 
     private static final List<Map.Entry<String, ToDoubleFunction<Measurement>>> METRICS = List.of(

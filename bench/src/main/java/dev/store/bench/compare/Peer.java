@@ -14,10 +14,10 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** A system that is compared: how its cluster is started, and by what protocol load comes. */
+/** A system under test: how its cluster is started, and which protocol the load uses. */
 public enum Peer {
-    /** etcd, by its protocol. */
-    ETCD("etcd, three processes, " + EtcdCluster.OPTIONS + ", else defaults; load by etcd's protocol") {
+    /** etcd, over its own protocol. */
+    ETCD("etcd, three processes, " + EtcdCluster.OPTIONS + ", otherwise defaults; load over etcd's protocol") {
         @Override
         Cluster start(Path home) {
             return EtcdCluster.start(NODES);
@@ -28,8 +28,8 @@ public enum Peer {
             return new EtcdSession(new Connections(cluster.endpoints(), connections, THREADS));
         }
     },
-    /** Store, by etcd's protocol. */
-    STORE_ETCD("Store, three processes, defaults; load by etcd's protocol, with the same client code as etcd's") {
+    /** Store, over etcd's protocol. */
+    STORE_ETCD("Store, three processes, defaults; load over etcd's protocol, with the same client code as for etcd") {
         @Override
         Cluster start(Path home) {
             return LocalCluster.start(home, NODES, "");
@@ -40,8 +40,8 @@ public enum Peer {
             return new EtcdSession(new Connections(cluster.endpoints(), connections, THREADS));
         }
     },
-    /** Store, by its own API. */
-    STORE("Store, three processes, defaults; load by its own API") {
+    /** Store, over its own API. */
+    STORE("Store, three processes, defaults; load over its own API") {
         @Override
         Cluster start(Path home) {
             return LocalCluster.start(home, NODES, "");
@@ -52,9 +52,9 @@ public enum Peer {
             return new StoreSession(new Connections(cluster.endpoints(), connections, THREADS));
         }
     },
-    /** ZooKeeper, by its asynchronous Java client. */
+    /** ZooKeeper, through its asynchronous Java client. */
     ZOOKEEPER("ZooKeeper, three processes, " + ZookeeperCluster.OPTIONS
-            + ", else defaults; load by its asynchronous Java client") {
+            + ", otherwise defaults; load through its asynchronous Java client") {
         @Override
         Cluster start(Path home) {
             return ZookeeperCluster.start(NODES);
@@ -67,7 +67,7 @@ public enum Peer {
     };
 
     static final int NODES = 3;
-    /** Event loops of all connections together; ZooKeeper's client has two threads for each connection of its own. */
+    /** Event loops shared by all gRPC connections. ZooKeeper's client has its own two threads per connection. */
     private static final int THREADS = 2;
 
     private final String description;
@@ -79,20 +79,20 @@ public enum Peer {
     /** Starts a fresh cluster. */
     abstract Cluster start(Path home);
 
-    /** Connects so many times to a cluster, spread over its nodes. */
+    /** Opens connections to a cluster, spread over its nodes. */
     abstract Session open(Cluster cluster, int connections);
 
-    /** Its name on the command line and in results. */
+    /** Returns the name used on the command line and in results. */
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** What exactly runs. */
+    /** Returns a description of the configuration, for reports. */
     String description() {
         return description;
     }
 
-    /** The system of a label. */
+    /** Returns the system with this label. */
     public static Peer of(String label) {
         return Arrays.stream(values())
                 .filter(peer -> peer.label().equals(label))

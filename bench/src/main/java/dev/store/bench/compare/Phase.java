@@ -2,15 +2,18 @@ package dev.store.bench.compare;
 
 import java.util.Locale;
 
-/** Under what load a figure was taken. */
+/** The kind of load under which a sample was taken. */
 enum Phase {
     /** The first ten seconds of a fresh cluster. */
     COLD("cold, first 10 s"),
-    /** Each client starts its next operation when the one before has ended. */
-    FULL("all it takes"),
-    /** Operations fall due on time, at half of what the slowest system took, or at the fixed rate of the work. */
+    /** Closed loop: each client starts its next operation when the previous one has completed. */
+    FULL("maximum rate"),
+    /**
+     * Open loop: operations start on a schedule, at half the slowest system's throughput or at the workload's fixed
+     * rate.
+     */
     STEADY("steady rate"),
-    /** Something that happens once. */
+    /** A one-time event. */
     ONCE("once");
 
     private final String title;
@@ -23,7 +26,7 @@ enum Phase {
         return title;
     }
 
-    /** Its name for programs. */
+    /** Returns the JSON value. */
     String key() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -6,7 +6,7 @@ import java.net.Socket;
 import java.util.List;
 import java.util.Optional;
 
-/** The clients' ports of nodes that are starting. */
+/** Probes the client ports of nodes that are starting. */
 final class Ports {
     private static final int PATIENCE_MILLIS = 100;
 
@@ -16,7 +16,7 @@ final class Ports {
         this.endpoints = endpoints;
     }
 
-    /** Number of a node whose port accepts connections. */
+    /** Returns the number of a node that accepts connections, if there is one. */
     Optional<Integer> anyOpen() {
         for (int node = 0; node < endpoints.size(); node++) {
             String endpoint = endpoints.get(node);
@@ -28,7 +28,7 @@ final class Ports {
                         PATIENCE_MILLIS);
                 return Optional.of(node);
             } catch (IOException e) {
-                // Not yet.
+                // The node does not listen yet.
             }
         }
         return Optional.empty();

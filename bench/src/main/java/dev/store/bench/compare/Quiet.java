@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/** Waits until the machine does nothing else, within reason. */
+/** Waits, for a limited time, until the machine is idle. */
 final class Quiet {
     private static final double BUSY_SHARE = 0.2;
     private static final Duration LOOK = Duration.ofSeconds(1);
@@ -19,7 +19,7 @@ final class Quiet {
         this.progress = progress;
     }
 
-    /** Writes out what the disk still owes to those before, and waits until most of the CPU is idle. */
+    /** Flushes the dirty pages of earlier runs to disk, and waits until the CPUs are mostly idle. */
     void await() {
         sync();
         double busy = 1;
@@ -29,7 +29,7 @@ final class Quiet {
         if (busy > BUSY_SHARE) {
             progress.printf(
                     Locale.ROOT,
-                    "bench: the machine is still %.0f %% busy after %d s: take what follows with care%n",
+                    "bench: the machine is still %.0f %% busy after %d s; the next results may be unreliable%n",
                     100 * busy,
                     LOOKS * LOOK.toSeconds());
         }
@@ -47,7 +47,7 @@ final class Quiet {
         try {
             new ProcessBuilder("sync").inheritIO().start().waitFor(60, TimeUnit.SECONDS);
         } catch (IOException e) {
-            // A machine without that program writes out by itself in a while.
+            // Without the sync program, the kernel still flushes the pages after a while.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What came out so far. */
+/** The samples and failures of a comparison, and the statistics over them. */
 final class Results {
     private final Setup setup;
     private final List<Sample> samples = new ArrayList<>();
@@ -20,17 +20,17 @@ final class Results {
         this.setup = setup;
     }
 
-    /** A line of the comparison. */
+    /** One row of the comparison: a job in a phase. */
     record Line(Job job, Phase phase) {}
 
-    /** What gave an error instead of a figure. */
+    /** A measurement that failed. */
     record Failure(int block, Peer peer, String what, String message) {}
 
     void add(Sample sample) {
         samples.add(sample);
     }
 
-    /** The system has nothing close to the job. */
+    /** Records that the system has no equivalent of the job. */
     void hasNone(Peer peer, Job job) {
         without.computeIfAbsent(peer, any -> new LinkedHashSet<>()).add(job);
     }
@@ -51,7 +51,7 @@ final class Results {
         return setup;
     }
 
-    /** The lines that have figures, in the order of the jobs. */
+    /** Returns the rows that have samples, in the order of the jobs. */
     List<Line> lines() {
         List<Line> lines = new ArrayList<>();
         for (Job job : setup.jobs().stream().distinct().toList()) {
@@ -64,13 +64,15 @@ final class Results {
         return lines;
     }
 
-    /** A figure of a system over all blocks; empty if it has none. */
+    /** Returns a system's metric over all blocks, or empty if it has no sample. */
     Optional<Spread> figure(Line line, Peer peer, Metric metric) {
         List<Double> values = new ArrayList<>(byBlock(line, peer, metric).values());
         return values.isEmpty() ? Optional.empty() : Optional.of(Spread.of(values));
     }
 
-    /** How many times the base system's figure a system's is, block by block; empty if no block has both. */
+    /**
+     * Returns the ratio of a system's metric to the base system's, taken within each block. Empty if no block has both.
+     */
     Optional<Spread> ratio(Line line, Peer peer, Metric metric) {
         Map<Integer, Double> base = byBlock(line, setup.base(), metric);
         List<Double> ratios = new ArrayList<>();
@@ -83,7 +85,7 @@ final class Results {
         return ratios.isEmpty() ? Optional.empty() : Optional.of(Spread.of(ratios));
     }
 
-    /** The least that any system did in a second in a block, of those that do the job at all; 0 if none did. */
+    /** Returns the lowest throughput of any system for a job in a block, or 0 if no system ran the job. */
     double slowest(Job job, int block) {
         return samples.stream()
                 .filter(sample -> sample.job().equals(job) && sample.phase() == Phase.FULL && sample.block() == block)
@@ -92,7 +94,7 @@ final class Results {
                 .orElse(0);
     }
 
-    /** Everything, for programs. */
+    /** Returns all results as a map for the JSON output. */
     Map<String, Object> asMap(Map<String, Object> machine) {
         Map<String, Object> map = new LinkedHashMap<>();
         map.put("machine", machine);

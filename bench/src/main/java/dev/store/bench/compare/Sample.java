@@ -6,13 +6,13 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * What one system did in one block.
+ * The results of one system for one job in one block.
  *
- * @param block number of the block, from 1
+ * @param block the number of the block, from 1
  * @param peer the system
- * @param job what it was asked to do
- * @param phase under what load
- * @param values the figures
+ * @param job the workload and its size
+ * @param phase the kind of load
+ * @param values the measured metrics
  */
 record Sample(int block, Peer peer, Job job, Phase phase, Map<Metric, Double> values) {
     Sample {

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 
 /** A sequence of workloads on one fresh cluster, and the rows that it adds to the summary. */
 public enum Scenario {
-    /** A few writes a second, as a configuration store gets them, and then none. */
+    /** A few writes per second, which is typical of a configuration store, followed by an idle period. */
     LOW_RATE {
         @Override
         void run(Trial trial) {

@@ -11,21 +11,21 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * What is compared, and how.
+ * The configuration of a comparison.
  *
  * @param home root of the checkout whose server is measured
- * @param peers the systems; the first is what the others are compared with
- * @param jobs what each is asked to do, in this order within a stage
- * @param blocks how often
- * @param times how long
- * @param sizes how much
+ * @param peers the systems; factors are relative to the first
+ * @param jobs the workloads, which run in this order within a stage
+ * @param blocks the number of repetitions
+ * @param times the warm-up and measurement durations
+ * @param sizes the size of the data
  */
 public record Setup(Path home, List<Peer> peers, List<Job> jobs, int blocks, Times times, Sizes sizes) {
-    /** A cluster's start and end, and the look whether the machine is idle. */
+    /** Estimated time to start and stop a cluster, and to wait until the machine is idle. */
     private static final int START_SECONDS = 12;
-    /** Keys that are put before. */
+    /** Estimated rate of preloading keys. */
     private static final int FILLED_PER_SECOND = 10_000;
-    /** Most of what happens once; leases take longer. */
+    /** Estimated duration of most one-time events. Lease expiry takes longer. */
     private static final int EVENT_SECONDS = 6;
 
     public Setup {
@@ -46,28 +46,28 @@ public record Setup(Path home, List<Peer> peers, List<Job> jobs, int blocks, Tim
     }
 
     /**
-     * How long load is put on.
+     * The durations of warm-up and measurement.
      *
-     * @param fresh before the first measured stretch on a cluster
-     * @param warmUp before every other one
-     * @param measured a measured stretch
+     * @param fresh the warm-up before the first interval on a cluster
+     * @param warmUp the warm-up before each later interval
+     * @param measured the length of a measurement interval
      */
     public record Times(Duration fresh, Duration warmUp, Duration measured) {}
 
     /**
-     * How much is written.
+     * The size of the data.
      *
-     * @param keySpace number of different keys, where a work does not say it
-     * @param valueBytes size of a value
+     * @param keySpace the number of distinct keys, unless a job specifies it
+     * @param valueBytes the size of a value
      */
     public record Sizes(long keySpace, int valueBytes) {
-        /** What is put. */
+        /** Returns the load settings for this value size. */
         LoadSettings settings(long keys, int watchers) {
             return LoadSettings.standard(keys, valueBytes, watchers);
         }
     }
 
-    /** The jobs of a stage. */
+    /** Returns the jobs of a stage. */
     List<Job> jobs(Stage stage) {
         return jobs.stream()
                 .filter(job -> job.work().stage() == stage)
@@ -75,7 +75,7 @@ public record Setup(Path home, List<Peer> peers, List<Job> jobs, int blocks, Tim
                 .toList();
     }
 
-    /** The jobs of a stage by the cluster that they share. */
+    /** Returns the jobs of a stage, grouped by the cluster that they share. */
     List<List<Job>> sharing(Stage stage) {
         List<Job> all = jobs(stage);
         if (stage != Stage.FILLED) {
@@ -86,12 +86,12 @@ public record Setup(Path home, List<Peer> peers, List<Job> jobs, int blocks, Tim
                 .values());
     }
 
-    /** The system that the others are compared with. */
+    /** Returns the system that the others are compared with. */
     Peer base() {
         return peers.get(0);
     }
 
-    /** About how long it takes, if nothing else keeps the machine busy. */
+    /** Estimates the duration of the comparison on an otherwise idle machine. */
     public Duration estimate() {
         long seconds = 0;
         for (Job job : jobs) {
@@ -112,7 +112,7 @@ public record Setup(Path home, List<Peer> peers, List<Job> jobs, int blocks, Tim
         return Duration.ofSeconds(seconds * peers.size());
     }
 
-    /** For programs. */
+    /** Returns the configuration as a map for the JSON output. */
     Map<String, Object> asMap() {
         Map<String, Object> map = new LinkedHashMap<>();
         Map<String, Object> systems = new LinkedHashMap<>();

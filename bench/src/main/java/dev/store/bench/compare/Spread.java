@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The middle of some numbers, and how far they lie apart.
+ * The median and range of some values.
  *
- * @param median the one in the middle, or the mean of the two there
+ * @param median the middle value, or the mean of the two middle values
  */
 record Spread(double median, double min, double max) {
-    /** Of at least one number. */
+    /** Summarizes a non-empty list. */
     static Spread of(List<Double> numbers) {
         if (numbers.isEmpty()) {
             throw new IllegalArgumentException("no numbers (expected: at least one)");
@@ -20,14 +20,14 @@ record Spread(double median, double min, double max) {
                 (sorted.get((count - 1) / 2) + sorted.get(count / 2)) / 2, sorted.get(0), sorted.get(count - 1));
     }
 
-    /** As a factor, with the spread where there is one. */
+    /** Formats the median as a factor, followed by the range if the values differ. */
     String asFactor() {
         return min == max
                 ? String.format(Locale.ROOT, "%s×", shorten(median))
                 : String.format(Locale.ROOT, "%s× (%s–%s)", shorten(median), shorten(min), shorten(max));
     }
 
-    /** A number with about three digits. */
+    /** Formats a number with about three significant digits. */
     static String shorten(double number) {
         if (number >= 100) {
             return String.format(Locale.ROOT, "%,.0f", number);

@@ -16,7 +16,7 @@ public final class Summary {
     private final PrintStream progress;
 
     /**
-     * What is measured.
+     * The configuration of a summary run.
      *
      * @param home the checkout whose server is measured
      * @param peers the systems; factors are relative to the first
@@ -68,7 +68,7 @@ public final class Summary {
         return table.markdown() + "\n" + Versions.of(options.home(), options.peers()) + "\n" + Machine.facts();
     }
 
-    /** Without this, the first system would pay for the cold code of this process. */
+    /** Warms up this JVM. Otherwise its cold code would slow down the first system's measurements. */
     private void warmUpDriver() {
         PrintStream discarded = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         try (Trial trial = new Trial(options, options.peers().get(0), discarded)) {

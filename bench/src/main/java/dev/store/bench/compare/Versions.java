@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Map;
 import org.apache.zookeeper.version.Info;
 
-/** Which versions ran, as far as they can be told. */
+/** Determines the versions of the systems under test. */
 final class Versions {
     private static final String UNKNOWN = "unknown";
 
     private Versions() {}
 
-    /** By name, for these systems. */
+    /** Returns the versions by JSON field name. A version that cannot be determined is "unknown". */
     static Map<String, Object> of(Path home, List<Peer> peers) {
         Map<String, Object> versions = new LinkedHashMap<>();
         for (Peer peer : peers) {

@@ -1,4 +1,6 @@
-/** Measures systems side by side: blocks in turning order, medians of paired ratios, and how they are shown. */
+/**
+ * Compares systems: runs them in blocks of alternating order, takes medians of paired ratios, and renders the results.
+ */
 @NullMarked
 package dev.store.bench.compare;
 

@@ -3,7 +3,7 @@ package dev.store.bench.consul;
 import dev.store.bench.load.HttpClients;
 import dev.store.bench.load.HttpClients.Answer;
 
-/** Writes to the catalog, by the first of some clients. */
+/** Reads and writes Consul's catalog over the first connection of an {@link HttpClients}. */
 final class Catalog {
     private static final String INSTANCE = "{\"Node\":\"host\",\"Address\":\"10.0.0.1\",\"Service\":"
             + "{\"Service\":\"%s\",\"ID\":\"%s\",\"Address\":\"10.0.0.1\",\"Port\":80}}";
@@ -14,12 +14,12 @@ final class Catalog {
         this.clients = clients;
     }
 
-    /** Where the instances of a service are. */
+    /** Returns the path of the health query for a service. */
     static String path(String service) {
         return "/v1/health/service/" + service;
     }
 
-    /** Registers an instance, or changes it. */
+    /** Registers or updates an instance. */
     void register(String service, String id) {
         Answer answer = clients.ask(0, "PUT", "/v1/catalog/register", INSTANCE.formatted(service, id))
                 .join();
@@ -28,7 +28,7 @@ final class Catalog {
         }
     }
 
-    /** What to wait on for the next change of a service. */
+    /** Returns the index for a blocking query that waits for the next change of a service. */
     long index(String service) {
         return clients.ask(0, "GET", path(service), "").join().index();
     }

@@ -1,4 +1,4 @@
 package dev.store.bench.consul;
 
-/** A number that was measured, and what it says. */
+/** A measured value with its label. */
 public record Figure(String what, double value) {}

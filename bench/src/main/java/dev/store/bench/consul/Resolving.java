@@ -11,7 +11,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Clients that ask for the healthy instances of a service, again and again. */
+/** Measures clients that repeatedly query the healthy instances of a service. */
 public final class Resolving {
     private static final String SERVICE = "resolved";
     private static final int INSTANCES = 10;
@@ -20,13 +20,13 @@ public final class Resolving {
     private final Cluster cluster;
     private final PrintStream progress;
 
-    /** Tells on a stream how far it is. */
+    /** Creates a benchmark that reports its progress to a stream. */
     public Resolving(Cluster cluster, PrintStream progress) {
         this.cluster = cluster;
         this.progress = progress;
     }
 
-    /** Asks all servers by turns: for what a server knows itself, and with the default consistency. */
+    /** Queries all servers, first with {@code stale} reads and then with the default consistency. */
     public List<Figure> measure(Plan first, Plan second) {
         List<Figure> figures = new ArrayList<>();
         try (HttpClients clients = new HttpClients(cluster.endpoints(), first.clients(), THREADS)) {

@@ -11,26 +11,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Clients that wait for changes of services at the leader, each on a connection of its own. */
+/** Measures Consul blocking queries: clients wait at the leader for changes of services, each on its own connection. */
 public final class Waiting {
     private static final int WAIT_FOR_EACH = 10;
     private static final int CHANGES = 50;
     private static final int THREADS = 1;
 
-    /** A JVM compiles for some ten seconds what the queries have run on their way in. */
+    /** After the queries arrive, a JVM spends ten seconds or more compiling the code that they ran. */
     private static final int SETTLE_SECONDS = 20;
 
     private final Cluster cluster;
     private final Duration length;
     private final AtomicInteger answered = new AtomicInteger();
 
-    /** Looks so long at what the servers do while nothing happens. */
+    /** Creates a benchmark that measures idle CPU time over intervals of {@code length}. */
     public Waiting(Cluster cluster, Duration length) {
         this.cluster = cluster;
         this.length = length;
     }
 
-    /** Has so many wait, ten for each service, and then changes some services. */
+    /** Starts the blocking queries, ten per service, and then changes some of the services. */
     public List<Figure> measure(int queries) {
         List<String> leader = List.of(cluster.endpoints().get(cluster.leader()));
         List<Figure> figures = new ArrayList<>();
@@ -44,11 +44,11 @@ public final class Waiting {
             pause(SETTLE_SECONDS);
             double idle = cores();
             double before = residentMiB();
-            // Connected only now: who connects and says nothing is sent away.
+            // Connect only now, because the server closes connections that send no request.
             try (HttpClients waiters = new HttpClients(leader, queries, THREADS)) {
                 List<List<CompletableFuture<?>>> waiting = begin(waiters, queries, indexes);
                 pause(SETTLE_SECONDS);
-                String who = String.format("%,d queries that wait", queries);
+                String who = String.format("%,d blocking queries", queries);
                 figures.add(new Figure(who + ", % of a core", 100 * (cores() - idle)));
                 figures.add(new Figure(who + ", resident MiB", residentMiB() - before));
                 change(catalog, waiting, figures);
@@ -57,7 +57,7 @@ public final class Waiting {
         return figures;
     }
 
-    /** The queries by their service. */
+    /** Starts the queries and returns them grouped by service. */
     private List<List<CompletableFuture<?>>> begin(HttpClients waiters, int queries, long[] indexes) {
         List<List<CompletableFuture<?>>> waiting = new ArrayList<>();
         for (int i = 0; i < indexes.length; i++) {
@@ -86,16 +86,16 @@ public final class Waiting {
         }
         pause(1);
         millis.sort(null);
-        figures.add(new Figure("a change until all know it, p50 ms", millis.get(millis.size() / 2)));
-        figures.add(new Figure("the same, slowest ms", millis.get(millis.size() - 1)));
-        figures.add(new Figure("answers that no change called for", early + answered.get() - concerned));
+        figures.add(new Figure("change until all its queries return, p50 ms", millis.get(millis.size() / 2)));
+        figures.add(new Figure("the same, max ms", millis.get(millis.size() - 1)));
+        figures.add(new Figure("spurious wake-ups", early + answered.get() - concerned));
     }
 
     private static String name(int service) {
         return "waited-" + service;
     }
 
-    /** Cores that all servers together keep busy. */
+    /** Returns the number of cores that all servers together use during one interval. */
     private double cores() {
         ProcessFigures before = ProcessFigures.of(cluster.pids());
         long begun = System.nanoTime();
@@ -115,7 +115,7 @@ public final class Waiting {
             TimeUnit.SECONDS.sleep(seconds);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while queries waited", e);
+            throw new IllegalStateException("interrupted during the blocking queries", e);
         }
     }
 }

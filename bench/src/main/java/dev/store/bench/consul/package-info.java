@@ -1,4 +1,4 @@
-/** Load by Consul's HTTP API, on whoever speaks it. */
+/** Workloads over Consul's HTTP API, for both Consul and Store. */
 @NullMarked
 package dev.store.bench.consul;
 

@@ -10,7 +10,10 @@ import io.etcd.jetcd.api.LeaseKeepAliveResponse;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Each client keeps a lease of its own alive: on a stream that stays open, or on a new one for each message. */
+/**
+ * The etcd keepalive workload. Each client renews its own lease, either on one long-lived stream or on a new stream
+ * each time.
+ */
 final class EtcdKeepAlives implements Workload {
     private final Connections connections;
     private final int clients;

@@ -16,10 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Puts, gets, ranges and transactions. */
+/** The etcd key-value operations: puts, gets, ranges and transactions. */
 final class EtcdKv {
     private static final int PAGE = 10_000;
-    /** As a key the first of all, as the end of a range none, and behind a key the next one. */
+    /**
+     * A zero byte. It is the smallest key; as a range end it means unbounded; appended to a key it gives the next key.
+     */
     private static final ByteString FIRST = ByteString.copyFrom(new byte[1]);
 
     private final Connections connections;
@@ -47,7 +49,10 @@ final class EtcdKv {
                 done);
     }
 
-    /** Neighbouring keys, as many as the limit: etcd counts everything up to the end of a range, so it ends there. */
+    /**
+     * Reads as many consecutive keys as the limit. The range ends at the last one, because etcd counts all keys up to
+     * the range end.
+     */
     Operation range() {
         long starts = Math.max(1, settings.keySpace() - settings.limit());
         return (client, done) -> {
@@ -64,7 +69,7 @@ final class EtcdKv {
         };
     }
 
-    /** The next page of all keys; after the last one the first again. For one client only. */
+    /** Reads the next page of all keys, and starts over after the last page. Supports only one client. */
     Operation pages() {
         AtomicReference<ByteString> start = new AtomicReference<>(FIRST);
         return (client, done) -> connections.call(
@@ -87,7 +92,7 @@ final class EtcdKv {
                 done);
     }
 
-    /** A guard that holds, then puts and gets by turns on neighbouring keys. */
+    /** Runs a transaction with a comparison that always succeeds, and alternating puts and gets of consecutive keys. */
     Operation txn() {
         return (client, done) -> {
             long first = ThreadLocalRandom.current().nextLong(settings.keySpace());
@@ -110,7 +115,7 @@ final class EtcdKv {
         };
     }
 
-    /** Puts neighbouring keys in one transaction. */
+    /** Puts consecutive keys in one transaction. */
     CompletableFuture<?> putAll(long first, long last) {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         for (long i = first; i < last; i++) {

@@ -21,9 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Leases granted one after the other, and made due together by keepalives of all of them at once. */
+/** Makes many etcd leases expire at the same time, by granting them and then renewing all of them at once. */
 final class EtcdLapse implements Session.Lapse {
-    /** Enough to grant all of them meanwhile, also on a cold cluster; the wait for it is no part of the figure. */
+    /** Long enough to grant all leases, even on a cold cluster. Waiting for the TTL is not part of the result. */
     private static final long TTL_SECONDS = 60;
 
     private static final int IN_FLIGHT = 128;
@@ -46,10 +46,9 @@ final class EtcdLapse implements Session.Lapse {
             running.add(grantWithKey(i));
         }
         running.forEach(grant -> ids.add(grant.join()));
-        // As leases that have been kept alive for long: the first time is dearer where it is written down.
+        // Renew once beforehand, like a long-lived lease: the first keepalive costs more in a system that persists it.
         keepAlive(ids).join();
-        // From before the first of the last keepalives: a system that is slow to take them shall not look faster for
-        // it.
+        // Start the clock before the last round, so that a system that handles keepalives slowly does not look faster.
         long kept = System.nanoTime();
         long ttlSeconds = keepAlive(ids).join();
         return kept + TimeUnit.SECONDS.toNanos(ttlSeconds);
@@ -88,7 +87,7 @@ final class EtcdLapse implements Session.Lapse {
                         .thenApply(put -> granted.getID()));
     }
 
-    /** The time to live once all have been renewed. */
+    /** Renews all leases, and returns their TTL in seconds. */
     private CompletableFuture<Long> keepAlive(List<Long> ids) {
         CompletableFuture<Long> renewed = new CompletableFuture<>();
         AtomicInteger left = new AtomicInteger(ids.size());
@@ -99,7 +98,7 @@ final class EtcdLapse implements Session.Lapse {
                     public void onNext(LeaseKeepAliveResponse response) {
                         if (response.getTTL() <= 0) {
                             renewed.completeExceptionally(
-                                    new IllegalStateException("lease " + response.getID() + " lapsed too early"));
+                                    new IllegalStateException("lease " + response.getID() + " expired too early"));
                         } else if (left.decrementAndGet() == 0) {
                             renewed.complete(response.getTTL());
                         }

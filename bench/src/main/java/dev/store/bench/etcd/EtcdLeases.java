@@ -14,11 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Leases: grants of them, and registrations under one. */
+/** The etcd lease operations: grants, and service registrations under a lease. */
 final class EtcdLeases {
     static final long LONG_TTL_SECONDS = 3_600;
     private static final long REGISTRATION_TTL_SECONDS = 30;
-    /** An address, ports, a version and labels of an instance come to about that. */
+    /** About the size of an instance with an address, ports, a version and labels. */
     private static final ByteString RECORD = ByteString.copyFrom(new byte[200]);
 
     private final Connections connections;
@@ -33,7 +33,7 @@ final class EtcdLeases {
         return (client, done) -> connections.call(client, LeaseGrpc.getLeaseGrantMethod(), request, done);
     }
 
-    /** Registers the client under a lease of its own and deregisters it by revoking that. */
+    /** Registers the client under a new lease, and deregisters it by revoking the lease. */
     Operation register() {
         LeaseGrantRequest request =
                 LeaseGrantRequest.newBuilder().setTTL(REGISTRATION_TTL_SECONDS).build();
@@ -63,7 +63,7 @@ final class EtcdLeases {
                 done);
     }
 
-    /** A lease of each of the first so many clients, for long or for so many seconds. */
+    /** Grants one lease to each client, and returns the lease ids. */
     List<Long> grantEach(int clients, long ttlSeconds) {
         LeaseGrantRequest request =
                 LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build();

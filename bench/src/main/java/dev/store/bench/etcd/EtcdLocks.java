@@ -12,7 +12,10 @@ import io.etcd.jetcd.api.lock.LockResponse;
 import io.etcd.jetcd.api.lock.UnlockRequest;
 import java.util.List;
 
-/** Each client locks and unlocks again and again, under a lease of its own: its own lock, or one that all want. */
+/**
+ * The etcd lock workload. Each client has a lease, and repeatedly locks and unlocks either its own lock or a contended
+ * one.
+ */
 final class EtcdLocks implements Workload {
     private final Connections connections;
     private final int clients;
@@ -68,6 +71,6 @@ final class EtcdLocks implements Workload {
 
     @Override
     public void close() {
-        // The leases end by themselves.
+        // The leases expire by themselves.
     }
 }

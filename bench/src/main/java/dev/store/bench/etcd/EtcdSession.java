@@ -18,13 +18,13 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Load by etcd's protocol, whoever speaks it. */
+/** Creates workloads over etcd's protocol, for both etcd and Store. */
 public final class EtcdSession implements Session {
     private static final ByteString PROBE = ByteString.copyFromUtf8("probe");
 
     private final Connections connections;
 
-    /** Load over these connections, which are closed with it. */
+    /** Creates a session that owns and closes the connections. */
     public EtcdSession(Connections connections) {
         this.connections = connections;
     }
@@ -48,7 +48,7 @@ public final class EtcdSession implements Session {
                                 settings,
                                 job.clients(),
                                 driver.timings());
-                    // A value that services watch, a stream each.
+                    // Applications watch one configuration value, each on its own stream.
                     case CONFIG_PUSH ->
                         new FanOut(new EtcdWatches(connections, 1), settings, job.clients(), driver.timings());
                     case WATCH_CREATE -> EtcdWatches.cycles(name, connections, job.clients());
@@ -69,7 +69,7 @@ public final class EtcdSession implements Session {
                     case KEEPALIVE_STREAM -> new EtcdKeepAlives(connections, job.clients(), false);
                     case LEASE_GRANT -> Workload.of(name, leases.grant());
                     case EXPIRY, RECOVERY_POLLING, RECOVERY_BLOCKING, STARTUP, MEMORY, MEMORY_WATCHED ->
-                        throw new IllegalArgumentException(name + " is no load");
+                        throw new IllegalArgumentException(name + " is a one-time event, not a sustained workload");
                 });
     }
 

@@ -22,7 +22,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Watches of one key, a hundred or so on a stream. */
+/** Opens etcd watches of one key, with a configurable number of watches per stream. */
 final class EtcdWatches implements FanOut.Wire {
     private final Connections connections;
     private final int watchesPerStream;
@@ -34,7 +34,7 @@ final class EtcdWatches implements FanOut.Wire {
         this.watchesPerStream = watchesPerStream;
     }
 
-    /** Watches that are opened and canceled, of a key for each client. */
+    /** Returns a workload in which each client repeatedly creates and cancels a watch of its own key. */
     static Workload cycles(String name, Connections connections, int clients) {
         return new WatchCycles<>(
                 name,
@@ -82,9 +82,9 @@ final class EtcdWatches implements FanOut.Wire {
     @Override
     public void close() {
         closed = true;
-        // Half-closing does not end a watch stream; cancelling does.
+        // A watch stream stays open after a half-close, so cancel it.
         streams.forEach(stream -> stream.onError(
-                Status.CANCELLED.withDescription("the workload is over").asException()));
+                Status.CANCELLED.withDescription("the workload has finished").asException()));
     }
 
     private final class Answers implements StreamObserver<WatchResponse> {

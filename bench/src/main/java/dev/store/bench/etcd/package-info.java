@@ -1,4 +1,4 @@
-/** Load by etcd's protocol: the same code for etcd and for Store. */
+/** Workloads over etcd's protocol. The same code drives etcd and Store. */
 @NullMarked
 package dev.store.bench.etcd;
 

@@ -6,17 +6,17 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Bytes written to a block device since the machine started, by whomever.
+ * Reads the number of bytes that all processes have written to a block device since boot.
  *
- * <p>The kernel's count for a process would be finer, but since page caches hold large folios it counts a whole folio
- * (2 MiB, say) for a few bytes written into it.
+ * <p>The kernel's per-process counter would be more specific. But page caches hold large folios, and that counter
+ * charges a whole folio (such as 2 MiB) for a write of a few bytes.
  */
 public final class DiskFigures {
     private static final long SECTOR_BYTES = 512;
 
     private DiskFigures() {}
 
-    /** Of the device that holds a path; 0 where that cannot be told. */
+    /** Returns the count for the device that holds a path, or 0 if it is not available. */
     public static long writtenBytes(Path path) {
         try {
             long device = ((Number) Files.getAttribute(path, "unix:dev")).longValue();
@@ -26,7 +26,9 @@ public final class DiskFigures {
         }
     }
 
-    /** From the lines of /proc/diskstats: major, minor, name, and the seventh figure is sectors written. */
+    /**
+     * Parses /proc/diskstats. A line has major, minor and name, followed by counters; the seventh is sectors written.
+     */
     static long written(List<String> lines, long device) {
         // The encoding of dev_t in makedev(3).
         long major = (device >>> 8) & 0xfff;

@@ -3,11 +3,11 @@ package dev.store.bench.figures;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Writes rows of cells for people, as a table that is Markdown too. */
+/** Formats rows as a Markdown table with aligned columns. */
 public final class Grid {
     private Grid() {}
 
-    /** The table; the first row is its head. */
+    /** Returns a table whose first row is the header. */
     public static String of(List<List<String>> rows) {
         int[] widths = new int[rows.get(0).size()];
         for (List<String> row : rows) {

@@ -3,12 +3,12 @@ package dev.store.bench.figures;
 import org.HdrHistogram.Histogram;
 
 /**
- * How long operations took, in microseconds.
+ * Latency percentiles in microseconds.
  *
  * @param count number of operations
  */
 public record Latency(long count, long p50, long p90, long p99, long p999, long max) {
-    /** Of a histogram of nanoseconds. */
+    /** Reads the percentiles from a histogram of nanoseconds. */
     public static Latency of(Histogram nanos) {
         return new Latency(
                 nanos.getTotalCount(),

@@ -1,17 +1,17 @@
 package dev.store.bench.figures;
 
-/** What a Java process holds in its heap, without what the next collection would free. */
+/** Measures the live heap of a Java process: the objects that survive a garbage collection. */
 public final class LiveHeap {
     private static final String TOTAL = "Total";
 
     private LiveHeap() {}
 
-    /** Bytes of all objects that are in use. Collects the garbage of the process, which stands still meanwhile. */
+    /** Returns the size of all live objects. This triggers a full collection, which pauses the process. */
     public static long bytes(long pid) {
         return total(Jcmd.run(pid, "GC.class_histogram"));
     }
 
-    /** The last number of the line that adds all classes up: {@code Total 1234 56789}. */
+    /** Parses the last number of the histogram's summary line, such as {@code Total 1234 56789}. */
     static long total(String histogram) {
         return histogram
                 .lines()
@@ -19,6 +19,6 @@ public final class LiveHeap {
                 .map(line -> line.substring(line.lastIndexOf(' ') + 1))
                 .mapToLong(Long::parseLong)
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no classes are listed: " + histogram));
+                .orElseThrow(() -> new IllegalArgumentException("the class histogram has no total: " + histogram));
     }
 }

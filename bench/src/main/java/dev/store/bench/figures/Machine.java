@@ -9,11 +9,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Facts about the machine, without which figures say little. */
+/** Describes the machine, so that results can be interpreted. */
 public final class Machine {
     private Machine() {}
 
-    /** The facts, by name. */
+    /** Returns the date, hardware, software versions and current load, by JSON field name. */
     public static Map<String, Object> facts() {
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("date", Instant.now().truncatedTo(ChronoUnit.MINUTES).toString());

@@ -5,18 +5,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What one stretch of one workload came to.
+ * The results of one measurement interval of one workload.
  *
- * @param workload its name, with what distinguishes it
- * @param phase {@code cold} for the first seconds of a fresh cluster, else {@code warm}
- * @param seconds how long it took
- * @param latency of the operations that succeeded
- * @param events watch events received, 0 for other workloads
- * @param eventLatency from the start of the put to the arrival of its event
- * @param server figures of the nodes' processes over the stretch, {@link ProcessFigures#NONE} if they are not known
- * @param client figures of this process over the stretch
- * @param diskBytes bytes written to the nodes' disk over the stretch, by whomever; 0 if it is elsewhere
- * @param errors failed operations by code
+ * @param workload the name and parameters of the workload
+ * @param phase {@code cold} for the first seconds of a fresh cluster, otherwise {@code warm}
+ * @param seconds the length of the interval
+ * @param latency the latency of the operations that succeeded
+ * @param events the number of watch events received; 0 for other workloads
+ * @param eventLatency the time from the start of a put to the arrival of its event
+ * @param server the resource usage of the nodes, or {@link ProcessFigures#NONE} if it is unknown
+ * @param client the resource usage of this process
+ * @param diskBytes the bytes that all processes wrote to the nodes' disk; 0 for remote nodes
+ * @param errors the number of failed operations by error code
  */
 public record Measurement(
         String workload,
@@ -34,32 +34,32 @@ public record Measurement(
         errors = java.util.Collections.unmodifiableSortedMap(new TreeMap<>(errors));
     }
 
-    /** Operations that succeeded in a second. */
+    /** Returns the successful operations per second. */
     public double perSecond() {
         return latency.count() / seconds;
     }
 
-    /** Events received in a second. */
+    /** Returns the events received per second. */
     public double eventsPerSecond() {
         return events / seconds;
     }
 
-    /** CPU time of all nodes for one operation, or for one event of a watch workload, in microseconds. */
+    /** Returns the CPU time of all nodes per operation, or per event of a watch workload, in microseconds. */
     public double serverMicrosPerOp() {
         return perUnit(server.cpuMicros());
     }
 
-    /** CPU time of this process likewise. */
+    /** Returns the CPU time of this process per operation or event, in microseconds. */
     public double clientMicrosPerOp() {
         return perUnit(client.cpuMicros());
     }
 
-    /** Bytes written to the nodes' disk for one operation; other processes' writes count too. */
+    /** Returns the bytes written to the nodes' disk per operation, including the writes of other processes. */
     public double diskBytesPerOp() {
         return perUnit(diskBytes);
     }
 
-    /** The numbers by name, as {@code -o json} shows them. */
+    /** Returns the results as a map for {@code -o json}. */
     public Map<String, Object> asMap() {
         Map<String, Object> map = new java.util.LinkedHashMap<>();
         map.put("workload", workload);

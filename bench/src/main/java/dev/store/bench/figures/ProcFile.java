@@ -2,16 +2,16 @@ package dev.store.bench.figures;
 
 import java.util.List;
 
-/** Reads the texts of proc(5). */
+/** Parses the files of proc(5). */
 final class ProcFile {
-    /** Clock ticks in a second; 100 on every Linux that Java runs on (sysconf(_SC_CLK_TCK)). */
+    /** Clock ticks per second, sysconf(_SC_CLK_TCK). It is 100 on every Linux that Java runs on. */
     private static final long TICKS_PER_SECOND = 100;
 
     private ProcFile() {}
 
-    /** CPU time in microseconds, user and system, from the text of {@code /proc/PID/stat}. */
+    /** Returns the user and system CPU time in microseconds, given the content of {@code /proc/PID/stat}. */
     static long cpuMicros(String stat) {
-        // The second field is the command in brackets and may itself hold spaces and brackets.
+        // The second field is the command in parentheses, and may itself contain spaces and parentheses.
         int end = stat.lastIndexOf(')');
         String[] fields =
                 end < 0 ? new String[0] : stat.substring(end + 1).strip().split(" +", -1);
@@ -22,7 +22,9 @@ final class ProcFile {
         return ticks * 1_000_000 / TICKS_PER_SECOND;
     }
 
-    /** The number after a name and a colon, as in {@code /proc/PID/status} and {@code /proc/meminfo}; 0 if absent. */
+    /**
+     * Returns the number after "name:", as in {@code /proc/PID/status} and {@code /proc/meminfo}, or 0 if it is absent.
+     */
     static long number(List<String> lines, String name) {
         for (String line : lines) {
             if (line.startsWith(name + ":")) {

@@ -7,17 +7,17 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What the operating system says of some processes at one moment, added up.
+ * The CPU time and memory usage of a set of processes, read from /proc.
  *
- * @param cpuMicros CPU time, user and system, in microseconds
- * @param residentBytes resident memory of the largest process
- * @param peakResidentBytes the most that the resident memory of any of them ever was
+ * @param cpuMicros the total user and system CPU time, in microseconds
+ * @param residentBytes the resident set size (RSS) of the largest process
+ * @param peakResidentBytes the highest peak RSS of any of the processes
  */
 public record ProcessFigures(long cpuMicros, long residentBytes, long peakResidentBytes) {
-    /** Nothing is known of the processes. */
+    /** The value for processes that cannot be observed. */
     public static final ProcessFigures NONE = new ProcessFigures(0, 0, 0);
 
-    /** The figures of these processes now; without any of them, {@link #NONE}. */
+    /** Returns the current usage of these processes, or {@link #NONE} if the list is empty. */
     public static ProcessFigures of(List<Long> pids) {
         ProcessFigures sum = NONE;
         for (long pid : pids) {
@@ -26,7 +26,7 @@ public record ProcessFigures(long cpuMicros, long residentBytes, long peakReside
         return sum;
     }
 
-    /** The figures of this process. */
+    /** Returns the current usage of this process. */
     public static ProcessFigures ofSelf() {
         return of(List.of(ProcessHandle.current().pid()));
     }
@@ -45,7 +45,7 @@ public record ProcessFigures(long cpuMicros, long residentBytes, long peakReside
         return largest;
     }
 
-    /** How far the counters rose since an earlier moment; memory is as it is now. */
+    /** Returns the CPU time used since an earlier reading, with the current memory usage. */
     public ProcessFigures since(ProcessFigures earlier) {
         return new ProcessFigures(cpuMicros - earlier.cpuMicros, residentBytes, peakResidentBytes);
     }
@@ -65,7 +65,7 @@ public record ProcessFigures(long cpuMicros, long residentBytes, long peakReside
                     ProcFile.number(status, "VmRSS") * 1024,
                     ProcFile.number(status, "VmHWM") * 1024);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read the figures of " + process, e);
+            throw new UncheckedIOException("cannot read the resource usage from " + process, e);
         }
     }
 }

@@ -5,16 +5,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** CPU time that the whole machine has spent, by whomever. */
+/** Reads the CPU time used by all processes of the machine. */
 public final class SystemCpu {
     private static final int FIRST_IDLE_FIELD = 3;
     private static final int LAST_IDLE_FIELD = 4;
-    /** Guests' time is part of the first two fields already. */
+    /** Guest time is already included in the first two fields. */
     private static final int FIRST_GUEST_FIELD = 8;
 
     private SystemCpu() {}
 
-    /** Busy time of all cores since the machine started, in microseconds; 0 where that cannot be told. */
+    /** Returns the busy time of all cores since boot, in microseconds, or 0 if it is not available. */
     public static long busyMicros() {
         try {
             return busyMicros(Files.readAllLines(Path.of("/proc/stat")));
@@ -23,7 +23,7 @@ public final class SystemCpu {
         }
     }
 
-    /** From the lines of /proc/stat: user, nice, system, idle, iowait, irq, softirq, steal, in clock ticks. */
+    /** Parses /proc/stat, whose fields are user, nice, system, idle, iowait, irq, softirq and steal, in clock ticks. */
     static long busyMicros(List<String> lines) {
         for (String line : lines) {
             if (line.startsWith("cpu ")) {

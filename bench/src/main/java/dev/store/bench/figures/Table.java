@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Writes measurements for people, as a table that is Markdown too. */
+/** Formats measurements as a Markdown table. */
 public final class Table {
     private static final List<String> HEADER = List.of(
             "workload",
@@ -24,7 +24,7 @@ public final class Table {
 
     private Table() {}
 
-    /** The table. */
+    /** Returns a table with one row per measurement, and a second row for its events, if any. */
     public static String of(List<Measurement> measurements) {
         List<List<String>> rows = new java.util.ArrayList<>();
         rows.add(HEADER);

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 public final class ThreadProfile {
     public static final ThreadProfile EMPTY = new ThreadProfile(Map.of());
 
-    /** Groups with less of the CPU time than this are only part of the total. */
+    /** Groups with a smaller share of the CPU time get no row, but count towards the total. */
     private static final double LEAST_SHARE = 0.005;
 
     private final Map<Long, Usage> byThread;

@@ -1,4 +1,4 @@
-/** What is measured: processes, latencies, and how it is written down. */
+/** Collects and formats statistics: latency, CPU time, memory and disk writes. */
 @NullMarked
 package dev.store.bench.figures;
 

@@ -5,9 +5,9 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * How long a change takes to be seen, from the start of the call that makes it.
+ * The propagation delays of changes, from the start of the write until a reader sees it.
  *
- * @param millis of each change, the fastest first
+ * @param millis the delay of each change, in ascending order
  */
 public record Delay(List<Double> millis) {
     public Delay {
@@ -22,7 +22,9 @@ public record Delay(List<Double> millis) {
         return millis.get(millis.size() - 1);
     }
 
-    /** Has a service's only instance come and leave so often, and asks without a pause until it is seen. */
+    /**
+     * Registers and deregisters a service's only instance {@code times} times, and polls until each change is visible.
+     */
     static Delay of(String service, Registrar registrar, Finder finder, int times) {
         List<Double> millis = new ArrayList<>();
         for (int i = 0; i < times; i++) {

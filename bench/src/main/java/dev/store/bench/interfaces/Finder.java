@@ -10,12 +10,12 @@ import dev.store.bench.load.HttpClients;
 import dev.store.bench.load.Operation;
 import java.util.concurrent.CompletableFuture;
 
-/** An interface that shows whether a service has an instance. */
+/** Checks through one protocol whether a service has an instance. */
 @FunctionalInterface
 interface Finder {
     boolean finds(String service);
 
-    /** By gRPC, of what the node knows itself. */
+    /** Uses a serializable read over gRPC. */
     static Finder ofStore(Connections node) {
         ReadOptions own = ReadOptions.newBuilder()
                 .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
@@ -32,13 +32,13 @@ interface Finder {
                 > 0;
     }
 
-    /** By HTTP: a path before the name of the service, and one after it. */
+    /** Uses an HTTP GET of the path {@code before + service + after}. */
     static Finder ofHttp(HttpClients node, String before, String after) {
         return service ->
                 node.ask(0, "GET", before + service + after, "").join().body().contains("10.0.0.1");
     }
 
-    /** By a name in the DNS. */
+    /** Uses a DNS query. */
     static Finder ofDns(DnsWorkload service) {
         Operation asked = service.operation();
         return name -> {

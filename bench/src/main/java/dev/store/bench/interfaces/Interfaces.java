@@ -9,7 +9,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** One node is told of instances, and another one asked for them, by all interfaces of services. */
+/**
+ * Measures propagation between discovery protocols: it registers instances at one node, and looks them up at another.
+ */
 public final class Interfaces implements AutoCloseable {
     private static final int DNS_AFTER_CLIENTS = 3;
     private static final int TYPE_A = 1;
@@ -28,7 +30,7 @@ public final class Interfaces implements AutoCloseable {
         askedByHttp = new HttpClients(List.of(asked), 1, 1);
     }
 
-    /** The delays by who is told, and then by who is asked. */
+    /** Returns the delays by the protocol of the registration, and then by the protocol of the lookup. */
     public Map<String, Map<String, Delay>> measure(int times) {
         Map<String, Registrar> registrars = new LinkedHashMap<>();
         registrars.put("store.v1", Registrar.ofStore(toldByGrpc));

@@ -9,13 +9,13 @@ import dev.store.api.v1.RegisterRequest;
 import dev.store.bench.load.Connections;
 import dev.store.bench.load.HttpClients;
 
-/** An interface by which the only instance of a service comes and leaves. */
+/** Registers and deregisters the only instance of a service through one protocol. */
 interface Registrar {
     void register(String service);
 
     void remove(String service);
 
-    /** By gRPC. */
+    /** Uses Store's gRPC API. */
     static Registrar ofStore(Connections node) {
         return new Registrar() {
             @Override
@@ -52,7 +52,7 @@ interface Registrar {
         };
     }
 
-    /** As agents of Consul do it. */
+    /** Uses Consul's agent API. */
     static Registrar ofConsul(HttpClients node) {
         return new Registrar() {
             @Override
@@ -69,7 +69,7 @@ interface Registrar {
         };
     }
 
-    /** As Eureka's clients do it. */
+    /** Uses Eureka's REST API. */
     static Registrar ofEureka(HttpClients node) {
         return new Registrar() {
             @Override

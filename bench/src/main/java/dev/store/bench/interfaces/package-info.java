@@ -1,4 +1,4 @@
-/** How long it takes until one interface shows what another one was told. */
+/** Measures how long a registration through one protocol takes to become visible through another. */
 @NullMarked
 package dev.store.bench.interfaces;
 

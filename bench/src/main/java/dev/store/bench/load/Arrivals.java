@@ -4,10 +4,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Operations that fall due at a steady rate, and the clients that take them.
+ * The schedule of an open-loop workload: it assigns operations that are due at a fixed rate to idle clients.
  *
- * <p>An operation counts from the moment it was due, also if every client was busy then: otherwise a cluster that stalls
- * would be asked less just while it is slow, and the stall would hardly show ("coordinated omission").
+ * <p>An operation is timed from the moment it was due, even if every client was busy then. Otherwise a stalled cluster
+ * would get fewer requests exactly while it is slow, and the stall would hardly show in the percentiles (coordinated
+ * omission).
  */
 final class Arrivals {
     private final double nanosBetween;
@@ -23,10 +24,10 @@ final class Arrivals {
         }
     }
 
-    /** An operation for a client. */
+    /** An operation that is assigned to a client. */
     record Due(int client, long dueNanos) {}
 
-    /** The next operation, if it is due and a client is idle; else null. */
+    /** Returns the next operation if it is due and a client is idle, and null otherwise. */
     synchronized @org.jspecify.annotations.Nullable Due take(long nowNanos) {
         if (idle.isEmpty() || nextDue() - nowNanos > 0) {
             return null;
@@ -36,12 +37,12 @@ final class Arrivals {
         return due;
     }
 
-    /** The client is idle again. */
+    /** Marks a client as idle again. */
     synchronized void ended(int client) {
         idle.add(client);
     }
 
-    /** When the next operation falls due. */
+    /** Returns the time at which the next operation is due. */
     synchronized long nextDueNanos() {
         return nextDue();
     }

@@ -4,9 +4,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Each client starts its next operation when the one before has ended: as much as the cluster takes. */
+/**
+ * A closed-loop load generator: each client starts its next operation when the previous one has completed. It measures
+ * maximum throughput.
+ */
 final class ClosedLoop implements Loop {
-    /** After an error a client waits, so that a cluster without a leader is not flooded. */
+    /** The backoff after an error, so that clients do not flood a cluster that has no leader. */
     private static final long PAUSE_MILLIS = 20;
 
     private final Operation operation;

@@ -19,20 +19,20 @@ import io.grpc.stub.StreamObserver;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A subscriber of one configuration entry on a stream of its own, which acknowledges every version that it gets. */
+/** Subscribes to one configuration entry on its own stream, and acknowledges every version that it receives. */
 public final class ConfigSubscriber implements ClientResponseObserver<ConfigSubscribeRequest, ConfigSubscribeResponse> {
     private final Listener listener;
     private @Nullable ClientCallStreamObserver<ConfigSubscribeRequest> requests;
 
-    /** Is told what the subscriber sees. */
+    /** Receives the subscriber's events. */
     public interface Listener {
-        /** It has the present state. */
+        /** Called when the initial snapshot is complete. */
         void inStep();
 
-        /** It has got a new version. */
+        /** Called for each new version. */
         void next(ByteString content);
 
-        /** It has lost versions, or its stream. */
+        /** Called when the subscriber has missed versions or its stream has failed. */
         void failed(String code);
     }
 
@@ -40,7 +40,7 @@ public final class ConfigSubscriber implements ClientResponseObserver<ConfigSubs
         this.listener = listener;
     }
 
-    /** Subscribes; the stream lasts until what is returned is completed. */
+    /** Subscribes. The stream stays open until the caller completes the returned observer. */
     public static StreamObserver<ConfigSubscribeRequest> open(
             Channel channel, String id, ConfigKey entry, Listener listener) {
         StreamObserver<ConfigSubscribeRequest> requests = ClientCalls.asyncBidiStreamingCall(

@@ -13,8 +13,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Publications of configuration entries, one entry for each client, and subscribers of the entry of the first client, which
- * acknowledge what they get. Each arrival is timed from the start of its publication.
+ * The configuration workload. Each client publishes its own entry, and all subscribers receive and acknowledge the
+ * first client's entry. Each delivery is timed from the start of its publication.
  */
 final class ConfigWorkload implements Workload {
     private static final String GROUP = "bench";
@@ -45,12 +45,12 @@ final class ConfigWorkload implements Workload {
         }
         try {
             if (!inStep.await(60, TimeUnit.SECONDS)) {
-                throw new IllegalStateException("subscribers in step after 60 s: "
+                throw new IllegalStateException("subscribers with their initial snapshot after 60 s: "
                         + (settings.watchers() - inStep.getCount()) + " (expected: " + settings.watchers() + ")");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while subscribers began", e);
+            throw new IllegalStateException("interrupted while subscribing", e);
         }
     }
 
@@ -66,7 +66,7 @@ final class ConfigWorkload implements Workload {
                 ConfigPublishRequest.newBuilder()
                         .addDrafts(ConfigDraft.newBuilder()
                                 .setKey(key(client))
-                                // Differs from the version before, and says when it was sent.
+                                // The timestamp makes each version different, and gives subscribers the send time.
                                 .setContent(ByteString.copyFromUtf8(System.nanoTime() + padding)))
                         .build(),
                 done);

@@ -18,7 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Connections spread evenly over the endpoints, all on few threads; answers are handled where they arrive. */
+/**
+ * A pool of gRPC connections, spread evenly over the endpoints. They share a few event loops, on which responses are
+ * handled directly.
+ */
 public final class Connections implements AutoCloseable {
     private static final int MAX_MESSAGE_BYTES = 16 << 20;
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -26,12 +29,12 @@ public final class Connections implements AutoCloseable {
     private final EventLoopGroup eventLoops;
     private final List<ManagedChannel> channels = new ArrayList<>();
 
-    /** So many connections, number i to endpoint i modulo their number. */
+    /** Opens {@code count} plaintext connections, assigned to the endpoints round-robin. */
     public Connections(List<String> endpoints, int count, int threads) {
         this(endpoints, count, threads, Proof.NONE);
     }
 
-    /** The same, encrypted and for somebody. */
+    /** Opens {@code count} connections with the given TLS settings and credentials. */
     public Connections(List<String> endpoints, int count, int threads, Proof proof) {
         eventLoops = new MultiThreadIoEventLoopGroup(threads, NioIoHandler.newFactory());
         for (int i = 0; i < count; i++) {
@@ -45,7 +48,7 @@ public final class Connections implements AutoCloseable {
         }
     }
 
-    /** The connection of a logical client. */
+    /** Returns the connection of a logical client. */
     public ManagedChannel of(int client) {
         return channels.get(client % channels.size());
     }
@@ -55,7 +58,7 @@ public final class Connections implements AutoCloseable {
         ClientCalls.asyncUnaryCall(of(client).newCall(method, CallOptions.DEFAULT), request, new Reply<>(done));
     }
 
-    /** Makes a unary call for a client that does something with its answer; only an error ends the operation. */
+    /** Makes a unary call and passes the response to {@code next}. It completes the operation only on an error. */
     public <Q, A> void call(
             int client, MethodDescriptor<Q, A> method, Q request, Consumer<A> next, Operation.Done done) {
         ClientCalls.asyncUnaryCall(of(client).newCall(method, CallOptions.DEFAULT), request, new StreamObserver<>() {
@@ -80,12 +83,12 @@ public final class Connections implements AutoCloseable {
         });
     }
 
-    /** Makes a unary call and keeps its answer. */
+    /** Makes a unary call with the default timeout, and returns its response. */
     public <Q, A> CompletableFuture<A> ask(int client, MethodDescriptor<Q, A> method, Q request) {
         return ask(client, method, request, PATIENCE);
     }
 
-    /** Makes a unary call that may take so long, and keeps its answer. */
+    /** Makes a unary call with the given timeout, and returns its response. */
     public <Q, A> CompletableFuture<A> ask(int client, MethodDescriptor<Q, A> method, Q request, Duration patience) {
         CompletableFuture<A> answer = new CompletableFuture<>();
         ClientCalls.asyncUnaryCall(
@@ -126,7 +129,7 @@ public final class Connections implements AutoCloseable {
 
         @Override
         public void onNext(A value) {
-            // Counted when the call is complete.
+            // The operation is counted in onCompleted.
         }
 
         @Override

@@ -6,9 +6,12 @@ import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The keys and values of a run. Safe for use by several threads. */
+/** Generates the keys and values of a run. Thread-safe. */
 public final class Data {
-    /** Values that do not compress, enough of them that a block of a file is not one value many times. */
+    /**
+     * The number of distinct random values. It is large enough that a storage block does not repeat one value and
+     * compress well.
+     */
     private static final int VALUES = 64;
 
     private static final int STAMP_BYTES = Long.BYTES;
@@ -17,7 +20,7 @@ public final class Data {
     private final ByteString[] values = new ByteString[VALUES];
     private final AtomicLong next = new AtomicLong();
 
-    /** Keys and values as the settings say. */
+    /** Creates a generator for the sizes in the settings. */
     public Data(LoadSettings settings) {
         this.settings = settings;
         Random random = new Random(42);
@@ -28,7 +31,7 @@ public final class Data {
         }
     }
 
-    /** The key of a number: the number in base 256, highest first, so that the order is the same. */
+    /** Encodes a number as a big-endian key, so that keys sort like their numbers. */
     public ByteString key(long number) {
         byte[] key = new byte[settings.keyBytes()];
         long rest = number;
@@ -39,31 +42,31 @@ public final class Data {
         return ByteString.copyFrom(key);
     }
 
-    /** The next key, in order or at random. */
+    /** Returns the next key, sequential or random. */
     public ByteString nextKey() {
         return key(nextNumber());
     }
 
-    /** The number of the next key. */
+    /** Returns the number of the next key. */
     public long nextNumber() {
         return settings.sequential()
                 ? next.getAndIncrement() % settings.keySpace()
                 : ThreadLocalRandom.current().nextLong(settings.keySpace());
     }
 
-    /** Some value. */
+    /** Returns a random value. */
     public ByteString value() {
         return values[ThreadLocalRandom.current().nextInt(VALUES)];
     }
 
-    /** A value that tells when its put began; at least eight bytes. */
+    /** Returns a value of at least eight bytes that contains the start time of its put. */
     ByteString stampedValue(long nanos) {
         byte[] value = new byte[Math.max(STAMP_BYTES, settings.valueBytes())];
         ByteBuffer.wrap(value).putLong(nanos);
         return ByteString.copyFrom(value);
     }
 
-    /** When the put of a value began. */
+    /** Returns the start time stored in a value. */
     static long stamp(ByteString value) {
         return value.asReadOnlyByteBuffer().getLong();
     }

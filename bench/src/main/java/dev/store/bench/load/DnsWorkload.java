@@ -12,7 +12,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
-/** Each operation asks for a name by UDP. The number of a query is that of its client, which has one under way. */
+/**
+ * The DNS workload: each operation is one UDP query. A client has one query in flight, so its number serves as the
+ * query id.
+ */
 public final class DnsWorkload implements Workload {
     private static final int ANSWER_BYTES = 8_192;
     private static final int WAITING_BYTES = 1 << 20;
@@ -25,9 +28,9 @@ public final class DnsWorkload implements Workload {
     private final DatagramChannel socket;
 
     /**
-     * Makes one.
+     * Creates a workload that queries one name.
      *
-     * @param type number of the record type, such as 1 for A
+     * @param type the record type, such as 1 for A
      */
     public DnsWorkload(InetSocketAddress server, String domain, int type, String name) {
         this.server = server;
@@ -37,11 +40,11 @@ public final class DnsWorkload implements Workload {
             socket = DatagramChannel.open();
             socket.setOption(StandardSocketOptions.SO_RCVBUF, WAITING_BYTES);
         } catch (IOException e) {
-            throw new UncheckedIOException("no socket for DNS", e);
+            throw new UncheckedIOException("cannot open a UDP socket", e);
         }
     }
 
-    /** A question by RFC 1035, section 4, for a caller who takes answers of {@link #ANSWER_BYTES} (RFC 6891). */
+    /** Encodes a query (RFC 1035, section 4) that advertises a UDP payload size of {@link #ANSWER_BYTES} (RFC 6891). */
     private static byte[] query(String domain, int type) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.writeBytes(new byte[] {0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 1});
@@ -65,7 +68,7 @@ public final class DnsWorkload implements Workload {
         try {
             socket.connect(server);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot ask " + server, e);
+            throw new UncheckedIOException("cannot connect to " + server, e);
         }
         Thread reader = new Thread(this::read, "bench-dns");
         reader.setDaemon(true);
@@ -80,7 +83,7 @@ public final class DnsWorkload implements Workload {
                 answer.flip();
                 Operation.Done done = waiting.getAndSet(answer.getShort(0) & 0xffff, null);
                 int code = answer.get(3) & 0xf;
-                // Response code and number of answers.
+                // Check RCODE and ANCOUNT.
                 if (done != null && code == 0 && answer.getShort(6) > 0) {
                     done.succeeded();
                 } else if (done != null) {
@@ -89,7 +92,7 @@ public final class DnsWorkload implements Workload {
             } catch (ClosedChannelException e) {
                 return;
             } catch (IOException e) {
-                throw new UncheckedIOException("no answers of " + server, e);
+                throw new UncheckedIOException("cannot read responses from " + server, e);
             }
         }
     }
@@ -114,7 +117,7 @@ public final class DnsWorkload implements Workload {
         try {
             socket.close();
         } catch (IOException e) {
-            throw new UncheckedIOException("a socket cannot be closed", e);
+            throw new UncheckedIOException("cannot close the UDP socket", e);
         }
     }
 }

@@ -11,7 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Runs workloads by plan and measures them. */
+/** Runs a {@link Workload} according to a {@link Plan}, and measures it. */
 public final class Driver {
     private static final Duration LAST_ANSWERS = Duration.ofSeconds(10);
 
@@ -19,23 +19,26 @@ public final class Driver {
     private final Timings timings = new Timings();
     private final PrintStream progress;
 
-    /** Makes a driver that tells on a stream how far it is. */
+    /** Creates a driver that reports its progress to a stream. */
     public Driver(Servers servers, PrintStream progress) {
         this.servers = servers;
         this.progress = progress;
     }
 
-    /** Where operations and events are timed, for workloads that see events. */
+    /** Returns the recorder, so that workloads can record the latency of their events. */
     public Timings timings() {
         return timings;
     }
 
-    /** Prepares the workload, runs it, and returns its stretches: the cold one, if wanted, and the warm one. */
+    /**
+     * Prepares and runs the workload. Returns the measurement of the cold interval, if the plan has one, and of the
+     * warm interval.
+     */
     public List<Measurement> run(Workload workload, Plan plan) {
         return run(workload, plan, () -> {});
     }
 
-    /** The same, with an action between the warm-up and the measurement. */
+    /** Like {@link #run(Workload, Plan)}, with an action between the warm-up and the measurement. */
     public List<Measurement> run(Workload workload, Plan plan, Runnable afterWarmUp) {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread thread = new Thread(task, "bench-timer");
@@ -73,8 +76,8 @@ public final class Driver {
         long start = System.nanoTime();
         pause(length);
         Timings.Stretch stretch = timings.cut();
-        // A cold node on a busy machine may need longer for one operation than is measured. That is a low rate, not
-        // none.
+        // On a busy machine, one operation on a cold node may outlast the interval. Extend it to report a low rate
+        // instead of zero.
         while (stretch.isEmpty() && System.nanoTime() - start < LAST_ANSWERS.toNanos()) {
             pause(length);
             Timings.Stretch more = timings.cut();
@@ -110,7 +113,7 @@ public final class Driver {
         }
         if (loop.inFlight() > 0) {
             progress.printf(
-                    "bench: %s: %d operations have no answer after %d s%n",
+                    "bench: %s: %d operations have no response after %d s%n",
                     name, loop.inFlight(), LAST_ANSWERS.toSeconds());
         }
     }
@@ -120,7 +123,7 @@ public final class Driver {
             TimeUnit.NANOSECONDS.sleep(length.toNanos());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while load was running", e);
+            throw new IllegalStateException("interrupted during a workload", e);
         }
     }
 }

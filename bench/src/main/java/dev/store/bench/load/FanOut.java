@@ -11,11 +11,13 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Many watchers of what clients put. A put has ended when it is acknowledged and every watcher has its event, so that
- * no system is asked for more than it delivers; each event is timed from the start of its put.
+ * The watch fan-out workload: clients put a key that many watchers watch.
+ *
+ * <p>A put completes when it is acknowledged and every watcher has received its event, so no system gets more writes
+ * than it can deliver. Each event is timed from the start of its put.
  */
 public final class FanOut implements Workload {
-    /** The key that is watched. No client puts it for another reason. */
+    /** The watched key. No other workload writes it. */
     public static final ByteString KEY = ByteString.copyFromUtf8("watched");
 
     private static final long OPENING_SECONDS = 120;
@@ -27,7 +29,7 @@ public final class FanOut implements Workload {
     private final AtomicReferenceArray<@Nullable Pending> pending;
     private final Arrivals arrivals;
 
-    /** So many watchers, and puts by so many clients. */
+    /** Creates a workload with the settings' number of watchers, and {@code clients} writers. */
     public FanOut(Wire wire, LoadSettings settings, int clients, Timings timings) {
         this.wire = wire;
         this.watchers = settings.watchers();
@@ -37,15 +39,15 @@ public final class FanOut implements Workload {
         this.arrivals = new Arrivals();
     }
 
-    /** How a system is watched and written. */
+    /** The watch and put operations of one system. */
     public interface Wire {
-        /** Opens so many watches of what the clients put; tells of each when it is there, and of each event. */
+        /** Opens the watches, and reports each confirmation and each event to the listener. */
         void watch(int watchers, Arrivals arrivals);
 
         /** Puts a value for a client. */
         void put(int client, ByteString value, Operation.Done done);
 
-        /** Ends the watches. */
+        /** Closes the watches. */
         void close();
     }
 
@@ -63,10 +65,10 @@ public final class FanOut implements Workload {
             throw e.getCause() instanceof IllegalStateException refused ? refused : new IllegalStateException(e);
         } catch (TimeoutException e) {
             throw new IllegalStateException(
-                    "watches after " + OPENING_SECONDS + " s: " + arrivals.open + " (expected: " + watchers + ")", e);
+                    "watches open after " + OPENING_SECONDS + " s: " + arrivals.open + " (expected: " + watchers + ")", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while watches were opened", e);
+            throw new IllegalStateException("interrupted while opening watches", e);
         }
     }
 
@@ -93,28 +95,28 @@ public final class FanOut implements Workload {
 
             @Override
             public void failed(String code) {
-                // Its event may come all the same, and must not count for the client's next put.
+                // The event of a failed put may still arrive, and must not count towards the client's next put.
                 pending.compareAndSet(client, mine, null);
                 done.failed(code);
             }
         });
     }
 
-    /** Is told what the watchers see. */
+    /** Receives the confirmations, events and failures of the watchers. */
     public final class Arrivals {
         private final AtomicInteger open = new AtomicInteger();
         private final CompletableFuture<Void> allOpen = new CompletableFuture<>();
 
         private Arrivals() {}
 
-        /** A watch is there. */
+        /** Called when the server has confirmed a watch. */
         public void opened() {
             if (open.incrementAndGet() == watchers) {
                 allOpen.complete(null);
             }
         }
 
-        /** A watcher has got this value. */
+        /** Called when a watcher has received a value. */
         public void got(ByteString value) {
             ByteBuffer bytes = value.asReadOnlyByteBuffer();
             long startNanos = bytes.getLong();
@@ -125,7 +127,7 @@ public final class FanOut implements Workload {
             }
         }
 
-        /** A watcher was told that the client's key has changed, but not to what. */
+        /** Called when a watcher has received a notification, without a value, that the client's key has changed. */
         public void told(int client) {
             Pending waiting = pending.get(client);
             if (waiting != null) {
@@ -134,15 +136,15 @@ public final class FanOut implements Workload {
             }
         }
 
-        /** A watch has ended, or lost something, or could not be opened. */
+        /** Called when a watch was closed, lost events, or could not be opened. */
         public void failed(String code) {
             timings.failed("WATCH_" + code);
             allOpen.completeExceptionally(
-                    new IllegalStateException("a watch ended before all " + watchers + " were open: " + code));
+                    new IllegalStateException("a watch failed before all " + watchers + " were open: " + code));
         }
     }
 
-    /** A put for which an acknowledgement and events are awaited. */
+    /** A put that waits for its acknowledgement and its events. */
     private record Pending(long startNanos, AtomicInteger left, Operation.Done done) {
         void oneLess() {
             if (left.decrementAndGet() == 0) {

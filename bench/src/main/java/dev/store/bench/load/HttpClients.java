@@ -26,17 +26,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Connections to HTTP ports, each of which makes one request at a time. */
+/** A pool of HTTP/1.1 connections, each with at most one request in flight. */
 public final class HttpClients implements AutoCloseable {
     private static final int MAX_ANSWER_BYTES = 4 << 20;
 
     private final MultiThreadIoEventLoopGroup eventLoops;
     private final List<Connection> connections = new ArrayList<>();
 
-    /** An answer, with the index that Consul's clients wait on; 0 if it has none. */
+    /** A response. {@code index} is its {@code X-Consul-Index} header, or 0 if it has none. */
     public record Answer(int status, long index, String body) {}
 
-    /** Connects so many clients to these {@code host:port}, by turns. */
+    /** Opens {@code count} connections, assigned to the {@code host:port} endpoints round-robin. */
     public HttpClients(List<String> endpoints, int count, int threads) {
         eventLoops = new MultiThreadIoEventLoopGroup(threads, NioIoHandler.newFactory());
         for (int i = 0; i < count; i++) {
@@ -63,7 +63,7 @@ public final class HttpClients implements AutoCloseable {
         return new Connection(endpoint, channel, answers);
     }
 
-    /** Makes a request; the client must have none under way. */
+    /** Sends a request. The client must not have another one in flight. */
     public CompletableFuture<Answer> ask(int client, String method, String path, String body) {
         Connection connection = connections.get(client);
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
@@ -81,7 +81,7 @@ public final class HttpClients implements AutoCloseable {
         return answer;
     }
 
-    /** An operation that gets one path. */
+    /** Returns an operation that sends a GET request for a path. */
     public Operation get(String path) {
         return (client, done) -> {
             var unused = ask(client, "GET", path, "").whenComplete((answer, failure) -> {
@@ -101,7 +101,7 @@ public final class HttpClients implements AutoCloseable {
 
     private record Connection(String endpoint, Channel channel, Answers answers) {}
 
-    /** Hands each answer of a connection to who waits for it. */
+    /** Completes the future of a connection's pending request with its response. */
     private static final class Answers extends SimpleChannelInboundHandler<FullHttpResponse> {
         private final AtomicReference<@Nullable CompletableFuture<Answer>> waiting = new AtomicReference<>();
 
@@ -126,7 +126,7 @@ public final class HttpClients implements AutoCloseable {
         public void channelInactive(ChannelHandlerContext context) {
             CompletableFuture<Answer> answer = waiting.getAndSet(null);
             if (answer != null) {
-                answer.completeExceptionally(new IOException("the connection has ended"));
+                answer.completeExceptionally(new IOException("the connection was closed"));
             }
         }
     }

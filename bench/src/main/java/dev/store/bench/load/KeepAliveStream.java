@@ -9,10 +9,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream that keeps one lease alive. One client at a time has one message on its way, so it needs no lock.
+ * A keepalive stream for one lease. It needs no lock, because only one client uses it, with one request in flight.
  *
- * @param <Q> the message
- * @param <R> its answer
+ * @param <Q> the request type
+ * @param <R> the response type
  */
 public final class KeepAliveStream<Q, R> implements StreamObserver<R> {
     private final Q request;
@@ -31,9 +31,9 @@ public final class KeepAliveStream<Q, R> implements StreamObserver<R> {
     }
 
     /**
-     * A stream for many messages, one after the other.
+     * Opens a stream for many sequential keepalives.
      *
-     * @param alive whether an answer says that the lease lives
+     * @param alive tests whether a response reports the lease as alive
      */
     public static <Q, R> KeepAliveStream<Q, R> open(
             Channel channel, MethodDescriptor<Q, R> method, Q request, Predicate<R> alive) {
@@ -41,9 +41,9 @@ public final class KeepAliveStream<Q, R> implements StreamObserver<R> {
     }
 
     /**
-     * Sends one message on a stream of its own; done when the stream has ended.
+     * Sends one keepalive on a new stream. The operation completes when the stream is closed.
      *
-     * @param alive whether an answer says that the lease lives
+     * @param alive tests whether a response reports the lease as alive
      */
     public static <Q, R> void once(
             Channel channel, MethodDescriptor<Q, R> method, Q request, Predicate<R> alive, Operation.Done done) {
@@ -52,7 +52,7 @@ public final class KeepAliveStream<Q, R> implements StreamObserver<R> {
         stream.end();
     }
 
-    /** Sends a message. */
+    /** Sends a keepalive. */
     public void renew(Operation.Done done) {
         String ended = failure;
         if (ended != null) {
@@ -63,7 +63,7 @@ public final class KeepAliveStream<Q, R> implements StreamObserver<R> {
         requests.onNext(request);
     }
 
-    /** No more messages come. */
+    /** Half-closes the stream. */
     public void end() {
         if (failure == null) {
             requests.onCompleted();

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Each client keeps a lease of its own alive on a stream of its own, one message after the other. */
+/** The keepalive workload: each client renews its own lease on its own stream, one request at a time. */
 final class KeepAliveWorkload implements Workload {
     private static final long TTL_MILLIS = 60_000;
 

@@ -18,7 +18,7 @@ import dev.store.api.v1.TxnRequest;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** Puts, gets, ranges and transactions by the generated stubs. */
+/** The key-value workloads over Store's gRPC API: puts, gets, ranges and transactions. */
 final class KvWorkload implements Workload {
     private static final ReadOptions SERIALIZABLE = ReadOptions.newBuilder()
             .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
@@ -126,7 +126,10 @@ final class KvWorkload implements Workload {
         return Put.newBuilder().setKey(data.nextKey()).setValue(data.value()).build();
     }
 
-    /** A guard that holds, then reads and puts by turns; the puts lie side by side, as no key may be put twice. */
+    /**
+     * Builds a transaction with a comparison that always succeeds, and alternating puts and reads. The keys are
+     * consecutive, because a transaction may not put a key twice.
+     */
     private static Txn mixed(Data data, LoadSettings settings) {
         long first = ThreadLocalRandom.current().nextLong(settings.keySpace());
         Txn.Builder txn = Txn.newBuilder()
@@ -149,7 +152,7 @@ final class KvWorkload implements Workload {
         return txn.build();
     }
 
-    /** An id and a sequence for each logical client. */
+    /** Generates operation ids, with a client id and a sequence for each logical client. */
     private static final class OperationIds {
         private final AtomicLongArray sequences;
         private final long first = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE / 2);

@@ -1,19 +1,19 @@
 package dev.store.bench.load;
 
 /**
- * What the operations are like.
+ * The parameters of a workload's operations.
  *
- * @param keySpace number of different keys
- * @param sequential keys in order rather than at random
- * @param keyBytes size of a key
- * @param valueBytes size of a value
- * @param load keys to put before the run, from the first one on
- * @param limit most entries of a range
- * @param serializable whether ranges are serializable rather than linearizable
- * @param txnOps operations of a transaction, half of them puts
+ * @param keySpace the number of distinct keys
+ * @param sequential whether keys are used in order instead of at random
+ * @param keyBytes the size of a key
+ * @param valueBytes the size of a value
+ * @param load the number of keys to preload, starting with the first
+ * @param limit the maximum number of keys per range read
+ * @param serializable whether range reads are serializable instead of linearizable
+ * @param txnOps the number of operations per transaction, half of them puts
  * @param exactlyOnce whether puts carry an operation id
- * @param watchers number of watches
- * @param watchersPerStream watches on one stream
+ * @param watchers the number of watches
+ * @param watchersPerStream the number of watches per stream
  */
 public record LoadSettings(
         long keySpace,
@@ -43,17 +43,17 @@ public record LoadSettings(
         }
     }
 
-    /** Keys of 8 bytes at random out of so many, so many watches, 100 on a stream. */
+    /** Returns settings with random 8-byte keys and 100 watches per stream. */
     public static LoadSettings standard(long keySpace, int valueBytes, int watchers) {
         return new LoadSettings(keySpace, false, 8, valueBytes, 0, 1_000, false, 10, false, watchers, 100);
     }
 
-    /** Keys as there, and so many watches, as many on a stream as Store lets. */
+    /** Like {@link #standard}, but with Store's maximum number of watches per stream. */
     public static LoadSettings idle(long keySpace, int valueBytes, int watchers) {
         return new LoadSettings(keySpace, false, 8, valueBytes, 0, 1_000, false, 10, false, watchers, 1_000);
     }
 
-    /** The same with keys in order. */
+    /** Returns a copy with sequential keys. */
     public LoadSettings inOrder() {
         return new LoadSettings(
                 keySpace,

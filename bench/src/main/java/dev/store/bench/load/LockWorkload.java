@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Each client locks and unlocks again and again, under a lease of its own: its own lock, or one that all want. An
- * operation is such a cycle, an event a grant ({@link HandOver}).
+ * The lock workload. Each client has a lease, and repeatedly locks and unlocks either its own lock or a contended one.
+ * Each cycle counts as an operation, and each grant as an event ({@link HandOver}).
  */
 final class LockWorkload implements Workload {
     private static final long TTL_MILLIS = 3_600_000;
@@ -89,6 +89,6 @@ final class LockWorkload implements Workload {
 
     @Override
     public void close() {
-        // The leases end by themselves.
+        // The leases expire by themselves.
     }
 }

@@ -1,12 +1,12 @@
 package dev.store.bench.load;
 
-/** Keeps logical clients busy from its start until it is stopped. */
+/** A load generator that issues operations for logical clients until it is stopped. */
 interface Loop {
     void start();
 
-    /** Starts no further operation. */
+    /** Stops issuing operations. */
     void stop();
 
-    /** Operations that have started and not ended. */
+    /** Returns the number of operations in flight. */
     int inFlight();
 }

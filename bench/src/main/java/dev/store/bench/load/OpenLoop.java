@@ -3,9 +3,15 @@ package dev.store.bench.load;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
-/** Starts operations at a steady rate, whether or not earlier ones have ended, as far as there are idle clients. */
+/**
+ * An open-loop load generator: it starts operations at a fixed rate without waiting for earlier ones, as long as a
+ * client is idle.
+ */
 final class OpenLoop implements Loop {
-    /** The pacer sleeps at least so long: what falls due meanwhile starts together, timed from when it was due. */
+    /**
+     * The minimum sleep of the pacer. Operations that become due meanwhile start together, each timed from its due
+     * time.
+     */
     private static final long SLEEP_NANOS = 50_000;
 
     private final Operation operation;
@@ -78,7 +84,7 @@ final class OpenLoop implements Loop {
         private void ended() {
             inFlight.decrementAndGet();
             arrivals.ended(due.client());
-            // What fell due while every client was busy need not wait for the pacer.
+            // Start the operations that became due while every client was busy, without waiting for the pacer.
             startDue(arrivals);
         }
     }

@@ -1,20 +1,20 @@
 package dev.store.bench.load;
 
-/** Something that a logical client does again and again. */
+/** An asynchronous operation that a logical client repeats. */
 @FunctionalInterface
 public interface Operation {
     /**
-     * Starts it once; returns at once, and tells the outcome later, on any thread, exactly once.
+     * Starts the operation without blocking. The outcome is reported exactly once, on any thread.
      *
-     * @param client number of the logical client, which does one operation at a time
+     * @param client the number of the logical client, which has one operation in flight at a time
      */
     void start(int client, Done done);
 
-    /** Is told how an operation ended. */
+    /** Receives the outcome of an operation. */
     interface Done {
         void succeeded();
 
-        /** It ended with an error of this code. */
+        /** Reports that the operation failed with this error code. */
         void failed(String code);
     }
 }

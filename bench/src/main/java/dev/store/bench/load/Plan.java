@@ -3,14 +3,14 @@ package dev.store.bench.load;
 import java.time.Duration;
 
 /**
- * How load is put on.
+ * The concurrency, rate and duration of a run.
  *
- * @param clients logical clients, each with one operation at a time
- * @param rate operations wanted in a second, started on time whatever the answers do; 0 means that each client starts
- *     its next operation when the one before has ended
- * @param warmUp before what is measured
- * @param measured how long is measured
- * @param cold how much of the warm-up is reported as the cold start
+ * @param clients the number of logical clients, each with one operation in flight
+ * @param rate the operations per second, started on a fixed schedule (open loop); 0 means that each client starts its
+ *     next operation when the previous one has completed (closed loop)
+ * @param warmUp the length of the warm-up
+ * @param measured the length of the measurement interval
+ * @param cold the part of the warm-up that is reported as the cold start
  */
 public record Plan(int clients, double rate, Duration warmUp, Duration measured, Duration cold) {
     public Plan {

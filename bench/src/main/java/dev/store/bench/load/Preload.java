@@ -9,21 +9,21 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 
-/** Puts many keys fast: in transactions, several at a time. */
+/** Loads many keys quickly, with several transactions in flight. */
 public final class Preload {
     private static final int PUTS = 100;
     private static final int IN_FLIGHT = 16;
 
     private Preload() {}
 
-    /** How a transaction puts neighbouring keys. */
+    /** Puts consecutive keys in one transaction. */
     @FunctionalInterface
     public interface Batch {
-        /** Puts the keys of these numbers, the last one excluded. */
+        /** Puts the keys from {@code first}, inclusive, to {@code last}, exclusive. */
         CompletableFuture<?> put(long first, long last);
     }
 
-    /** Puts the first keys, each once, and waits until all are there. */
+    /** Puts each of the first {@code keys} keys once, and waits until all are acknowledged. */
     public static void run(long keys, Batch batch) {
         Deque<CompletableFuture<?>> running = new ArrayDeque<>();
         for (long first = 0; first < keys; first += PUTS) {
@@ -35,7 +35,7 @@ public final class Preload {
         running.forEach(CompletableFuture::join);
     }
 
-    /** Does so by Store's own API. */
+    /** Loads the keys through Store's own API. */
     public static void run(Connections connections, Data data, long keys) {
         run(keys, (first, last) -> {
             Txn.Builder txn = Txn.newBuilder();

@@ -18,25 +18,25 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How connections are encrypted, and what calls prove themselves with.
+ * The TLS settings and credentials of the load generator.
  *
- * @param authorities certificates of who signs those of members; null for plain text
- * @param certificate chain of the client; null for none
- * @param key of that certificate
- * @param token sent with each call; null for none
+ * @param authorities the CA bundle that verifies the members, or null for plaintext
+ * @param certificate the client's certificate chain, or null
+ * @param key the private key of that certificate
+ * @param token the bearer token sent with each request, or null
  */
 public record Proof(
         @Nullable File authorities,
         @Nullable File certificate,
         @Nullable File key,
         @Nullable String token) {
-    /** Plain text, and nobody in particular. */
+    /** Plaintext and anonymous. */
     public static final Proof NONE = new Proof(null, null, null, null);
 
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** A token as it was typed: {@code @FILE} for the text of a file. */
+    /** Resolves the value of {@code --token}, in which {@code @FILE} stands for the content of a file. */
     public static @Nullable String token(@Nullable String typed) {
         if (typed == null || !typed.startsWith("@")) {
             return typed;
@@ -56,7 +56,7 @@ public record Proof(
                 SslContextBuilder tls = GrpcSslContexts.forClient().trustManager(authorities);
                 channel.sslContext((certificate == null ? tls : tls.keyManager(certificate, key)).build());
             } catch (IOException e) {
-                throw new UncheckedIOException("TLS of " + authorities, e);
+                throw new UncheckedIOException("cannot set up TLS with the CA bundle " + authorities, e);
             }
         }
         if (token != null) {

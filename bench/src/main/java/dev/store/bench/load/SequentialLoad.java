@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
-/** Runs a fixed number of operations one at a time, each on the next connection. Any failure ends the run. */
+/** Runs a fixed number of operations one at a time, each on the next connection. Any failure aborts the run. */
 public final class SequentialLoad {
     private static final int TIMEOUT_SECONDS = 30;
 

@@ -6,20 +6,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of the nodes under load.
+ * The local processes and disk of the nodes under test, for measuring their resource usage.
  *
- * @param pids their processes; empty if they are on another machine
- * @param data a folder on the disk that holds their data, or null likewise
+ * @param pids the process ids; empty if the nodes are remote
+ * @param data a directory on the disk that holds their data; null if the nodes are remote
  */
 public record Servers(List<Long> pids, @Nullable Path data) {
-    /** Nodes that are elsewhere. */
+    /** Remote nodes, whose resource usage is not measured. */
     public static final Servers ELSEWHERE = new Servers(List.of(), null);
 
     public Servers {
         pids = List.copyOf(pids);
     }
 
-    /** Bytes written to their disk so far. */
+    /** Returns the bytes written to the nodes' disk so far. */
     long diskBytes() {
         return data == null ? 0 : DiskFigures.writtenBytes(data);
     }

@@ -13,8 +13,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Many subscribers of one service, and clients that register its instances anew. Each change is timed from the start of
- * its registration until a subscriber has it.
+ * The service watch workload: clients re-register instances of one service that has many subscribers. Each change is
+ * timed from the start of its registration until a subscriber receives it.
  */
 final class ServiceWatchWorkload implements Workload {
     private static final String STAMP = "stamp";
@@ -50,12 +50,12 @@ final class ServiceWatchWorkload implements Workload {
         });
         try {
             if (!complete.await(60, TimeUnit.SECONDS)) {
-                throw new IllegalStateException("watches that began: " + (watchers - complete.getCount())
+                throw new IllegalStateException("watches started: " + (watchers - complete.getCount())
                         + " after 60 s (expected: " + watchers + ")");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while watches began", e);
+            throw new IllegalStateException("interrupted while starting watches", e);
         }
     }
 

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
-/** Loads on services that consist of unary calls. */
+/** The service discovery workloads that consist of unary calls. */
 abstract class ServiceWorkload implements Workload {
     private static final int SERVICES = 2_000;
     private static final int INSTANCES = 50_000;
@@ -48,7 +48,7 @@ abstract class ServiceWorkload implements Workload {
                 .setZone("zone-" + number % 3);
     }
 
-    /** Registers instances, many at a time. */
+    /** Registers instances, with many requests in flight. */
     void registerAll(List<Instance> instances) {
         Queue<CompletableFuture<RegisterResponse>> underWay = new ArrayDeque<>();
         int client = 0;
@@ -64,7 +64,9 @@ abstract class ServiceWorkload implements Workload {
         underWay.forEach(CompletableFuture::join);
     }
 
-    /** Each client registers an ephemeral instance and deregisters it again: two operations. */
+    /**
+     * Each client alternately registers and deregisters an ephemeral instance. Each request counts as one operation.
+     */
     static Workload cycles(Connections connections) {
         return new ServiceWorkload(connections) {
             @Override
@@ -115,7 +117,7 @@ abstract class ServiceWorkload implements Workload {
                 .build();
     }
 
-    /** Each operation resolves a service of so many instances, from memory. */
+    /** Each operation resolves a service with the given number of instances, from memory. */
     static Workload resolve(Connections connections, int instances) {
         return new ServiceWorkload(connections) {
             @Override
@@ -141,14 +143,16 @@ abstract class ServiceWorkload implements Workload {
         };
     }
 
-    /** 50,000 instances in 2,000 services; each operation is a heartbeat of a thousand of them in one message. */
+    /**
+     * Registers 50,000 instances in 2,000 services. Each operation is one request with the heartbeats of 1,000 of them.
+     */
     static Workload heartbeats(Connections connections) {
         return new ServiceWorkload(connections) {
             private final List<HeartbeatRequest> messages = new ArrayList<>();
 
             @Override
             public String name() {
-                return "service-heartbeat, " + BEATS + " of " + INSTANCES + " instances in a message";
+                return "service-heartbeat, " + BEATS + " of " + INSTANCES + " instances per request";
             }
 
             @Override
@@ -166,7 +170,8 @@ abstract class ServiceWorkload implements Workload {
                     }
                 }
                 registerAll(all);
-                // The first heartbeat of each is written down; what follows is the everyday load.
+                // An instance's first heartbeat is written to the log. Send it now, so that only the steady state is
+                // measured.
                 for (int i = 0; i < messages.size(); i++) {
                     HeartbeatResponse answer = connections
                             .ask(i, DiscoveryGrpc.getHeartbeatMethod(), messages.get(i))

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
-/** Collects how long operations took and how they failed, and is cut into stretches while load goes on. */
+/** Records latencies and errors, and splits them into measurement intervals while the load continues. */
 public final class Timings {
     private static final long LONGEST_NANOS = 120_000_000_000L;
     private static final int DIGITS = 3;
@@ -21,17 +21,17 @@ public final class Timings {
         operations.recordValue(within(nanos));
     }
 
-    /** An operation, or something else that should not, has failed. */
+    /** Counts a failed operation, watch or subscription. */
     public void failed(String code) {
         errors.computeIfAbsent(code, name -> new LongAdder()).increment();
     }
 
-    /** An event of a watch arrived so long after its put began. */
+    /** Records the time from the start of a put to the arrival of its event. */
     public void event(long nanos) {
         events.recordValue(within(nanos));
     }
 
-    /** Everything since the last cut. */
+    /** Returns the values recorded since the previous call, and starts a new interval. */
     Stretch cut() {
         SortedMap<String, Long> failed = new TreeMap<>();
         errors.forEach((code, count) -> {
@@ -48,14 +48,14 @@ public final class Timings {
     }
 
     /**
-     * What was collected between two cuts.
+     * The values recorded in one interval.
      *
-     * @param operations times of operations in nanoseconds
-     * @param events delays of events in nanoseconds
-     * @param errors failed operations by code
+     * @param operations the latencies of operations, in nanoseconds
+     * @param events the delays of events, in nanoseconds
+     * @param errors the number of failed operations by error code
      */
     record Stretch(Histogram operations, Histogram events, SortedMap<String, Long> errors) {
-        /** Whether no operation has ended in it. */
+        /** Returns whether no operation succeeded or failed in the interval. */
         boolean isEmpty() {
             return operations.getTotalCount() == 0 && errors.isEmpty();
         }

@@ -13,11 +13,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Each client opens a watch on a stream of its own and cancels it as soon as it is there; one operation ends when the
- * cancellation is confirmed.
+ * The watch creation workload. Each client has its own stream, on which it creates a watch and cancels it as soon as it
+ * is confirmed. An operation completes when the cancellation is confirmed.
  *
- * @param <Q> the messages of a client
- * @param <R> those of a member
+ * @param <Q> the request type
+ * @param <R> the response type
  */
 public final class WatchCycles<Q, R> implements Workload {
     private final String name;
@@ -27,12 +27,12 @@ public final class WatchCycles<Q, R> implements Workload {
     private final List<Cycle> cycles = new ArrayList<>();
 
     /**
-     * How a system says it.
+     * The watch messages of one system.
      *
-     * @param create opens the watch of a client
-     * @param cancel ends the watch that an answer is about
-     * @param created whether an answer says that the watch is there
-     * @param canceled whether an answer says that the watch has ended
+     * @param create builds the request that creates a client's watch
+     * @param cancel builds the request that cancels the watch of a response
+     * @param created tests whether a response confirms the creation
+     * @param canceled tests whether a response confirms the cancellation
      */
     public record Protocol<Q, R>(
             MethodDescriptor<Q, R> method,
@@ -41,7 +41,7 @@ public final class WatchCycles<Q, R> implements Workload {
             Predicate<R> created,
             Predicate<R> canceled) {}
 
-    /** So many clients, which say it like this. */
+    /** Creates a workload for {@code clients} clients that use the given protocol. */
     public WatchCycles(String name, Connections connections, int clients, Protocol<Q, R> protocol) {
         this.name = name;
         this.connections = connections;
@@ -71,7 +71,7 @@ public final class WatchCycles<Q, R> implements Workload {
         cycles.forEach(Cycle::end);
     }
 
-    /** The stream of a client, which has one operation at a time, so it needs no lock. */
+    /** The stream of one client. It needs no lock, because the client has one operation in flight at a time. */
     private final class Cycle implements StreamObserver<R> {
         private final Q create;
         private final StreamObserver<Q> requests;
@@ -97,9 +97,9 @@ public final class WatchCycles<Q, R> implements Workload {
 
         void end() {
             if (failure == null) {
-                // Half-closing does not end a watch stream of etcd.
+                // An etcd watch stream stays open after a half-close, so cancel it.
                 requests.onError(
-                        Status.CANCELLED.withDescription("the workload is over").asException());
+                        Status.CANCELLED.withDescription("the workload has finished").asException());
             }
         }
 

@@ -19,8 +19,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Many watches of one key, and clients that put it. Each event is timed from the start of its put, not from the answer
- * to the put, which may come later than the event.
+ * The watch workload: clients put one key that has many watches. Each event is timed from the start of its put, because
+ * the put's response may arrive after the event.
  */
 final class WatchWorkload implements Workload {
     private final Connections connections;
@@ -59,7 +59,7 @@ final class WatchWorkload implements Workload {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while watches were created", e);
+            throw new IllegalStateException("interrupted while creating watches", e);
         }
     }
 

@@ -1,11 +1,11 @@
 package dev.store.bench.load;
 
-/** Some load while watches of something else are open and have nothing to tell. */
+/** Runs a workload while idle watches of an unrelated key are open. */
 public final class WhileWatched implements Workload {
     private final Workload load;
     private final FanOut watches;
 
-    /** The load, and the watches, whose own operations are never done. */
+    /** Combines a workload with watches that are only opened, and never get an event. */
     public WhileWatched(Workload load, FanOut watches) {
         this.load = load;
         this.watches = watches;

@@ -1,21 +1,21 @@
 package dev.store.bench.load;
 
-/** A kind of load: what it needs before it starts, and what its clients do. */
+/** A benchmark workload: its setup, and the operation that its clients repeat. */
 public interface Workload extends AutoCloseable {
-    /** Its name, with what distinguishes it from others of its kind. */
+    /** Returns the name and parameters of the workload. */
     String name();
 
-    /** Makes what the operations need, such as keys, leases or watches; blocks until it is there. */
+    /** Creates the keys, leases or watches that the operations need, and blocks until they exist. */
     void prepare();
 
-    /** What each client does. */
+    /** Returns the operation that each client repeats. */
     Operation operation();
 
-    /** Lets go of what was prepared. */
+    /** Releases the resources that {@link #prepare} created. */
     @Override
     void close();
 
-    /** A workload that needs nothing beforehand. */
+    /** Returns a workload that needs no setup. */
     static Workload of(String name, Operation operation) {
         return new Workload() {
             @Override

@@ -2,9 +2,9 @@ package dev.store.bench.load;
 
 import java.util.List;
 
-/** The workloads by name. */
+/** Creates the workloads of {@code bench run} by name. */
 public final class Workloads {
-    /** Their names. */
+    /** The names of all workloads. */
     public static final List<String> NAMES = List.of(
             "put",
             "get",
@@ -23,7 +23,7 @@ public final class Workloads {
 
     private Workloads() {}
 
-    /** Fails if there is no workload of this name. */
+    /** Throws if there is no workload with this name. */
     public static void checkName(String name) {
         if (!NAMES.contains(name)) {
             throw new IllegalArgumentException(
@@ -31,7 +31,7 @@ public final class Workloads {
         }
     }
 
-    /** The workload of a name, for so many clients. */
+    /** Creates the workload with this name. */
     public static Workload named(
             String name, Connections connections, LoadSettings settings, int clients, Driver driver) {
         checkName(name);
@@ -51,7 +51,7 @@ public final class Workloads {
             case "config" -> new ConfigWorkload(connections, settings, driver.timings());
             case "lock" -> new LockWorkload(connections, clients, false, driver.timings());
             case "lock-contended" -> new LockWorkload(connections, clients, true, driver.timings());
-            default -> throw new IllegalStateException("workload " + name + " has a name but no code");
+            default -> throw new IllegalStateException("workload " + name + " is listed but not implemented");
         };
     }
 }

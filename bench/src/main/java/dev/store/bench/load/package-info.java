@@ -1,4 +1,4 @@
-/** Puts load on a cluster and times every operation. */
+/** The load generator: it runs workloads against a cluster and times every operation. */
 @NullMarked
 package dev.store.bench.load;
 

@@ -23,12 +23,12 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** What it costs to apply one log entry, on 100,000 keys. */
+/** Measures the time to apply one log entry to a keyspace with 100,000 keys. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class ApplyBenchmark {
-    /** Commands in the entry. */
+    /** The number of commands per entry. */
     @Param({"1", "16", "256"})
     public int commands;
 
@@ -40,13 +40,13 @@ public class ApplyBenchmark {
         filled = ScratchKeyspace.with(100_000);
     }
 
-    /** Deletes it. */
+    /** Deletes the keyspace. */
     @TearDown(Level.Trial)
     public void close() {
         scratch().close();
     }
 
-    /** An entry of puts. */
+    /** Applies an entry of puts. */
     @Benchmark
     public List<CommandResult> puts() {
         LogBatch.Builder batch = LogBatch.newBuilder().setWallTimeMs(1);
@@ -56,7 +56,7 @@ public class ApplyBenchmark {
         return scratch().apply(batch.build());
     }
 
-    /** An entry of guarded puts: a compare that holds, and one put. */
+    /** Applies an entry of transactions, each with one successful comparison and one put. */
     @Benchmark
     public List<CommandResult> txns() {
         LogBatch.Builder batch = LogBatch.newBuilder().setWallTimeMs(1);

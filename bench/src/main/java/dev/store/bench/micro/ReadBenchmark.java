@@ -22,7 +22,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** What reads cost, on 100,000 keys. */
+/** Measures reads from a keyspace with 100,000 keys. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -35,13 +35,13 @@ public class ReadBenchmark {
         filled = ScratchKeyspace.with(100_000);
     }
 
-    /** Deletes it. */
+    /** Deletes the keyspace. */
     @TearDown(Level.Trial)
     public void close() {
         scratch().close();
     }
 
-    /** A view that is opened and closed for one key, as a get does. */
+    /** Opens a view, reads one key and closes the view. */
     @Benchmark
     public Optional<KeyRecord> get() {
         try (KeyspaceView view = scratch().keyspace().view()) {
@@ -49,7 +49,7 @@ public class ReadBenchmark {
         }
     }
 
-    /** A range of a thousand entries. */
+    /** Reads a range of 1,000 keys. */
     @Benchmark
     public RangeResult rangeOf1000() {
         try (KeyspaceView view = scratch().keyspace().view()) {

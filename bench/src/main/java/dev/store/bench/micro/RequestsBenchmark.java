@@ -17,7 +17,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.infra.Blackhole;
 
-/** What checking requests costs. */
+/** Measures request validation. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -28,20 +28,20 @@ public class RequestsBenchmark {
             .build();
     private final Txn txn = txn();
 
-    /** A put with its namespace. */
+    /** Validates a put and its namespace. */
     @Benchmark
     public String put() {
         Requests.put(put);
         return Requests.namespace("");
     }
 
-    /** A key in its scoped form. */
+    /** Validates a key and prefixes it with its namespace. */
     @Benchmark
     public ByteString key() {
         return Requests.key("default", put.getKey());
     }
 
-    /** A transaction with ten compares and ten puts. */
+    /** Validates a transaction with ten comparisons and ten puts. */
     @Benchmark
     public void txn(Blackhole hole) {
         hole.consume(TxnRequests.check(txn));

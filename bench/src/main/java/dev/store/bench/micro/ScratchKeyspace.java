@@ -24,7 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 
-/** The real keyspace on RocksDB in a temporary folder, with keys and values as the load driver's. */
+/** A real keyspace on RocksDB in a temporary directory, with keys and values like those of the load generator. */
 final class ScratchKeyspace implements AutoCloseable {
     private static final int VALUE_BYTES = 256;
 
@@ -53,7 +53,7 @@ final class ScratchKeyspace implements AutoCloseable {
         }
     }
 
-    /** A keyspace with this many keys. */
+    /** Creates a keyspace with this many keys. */
     static ScratchKeyspace with(int keys) {
         try {
             ScratchKeyspace scratch = new ScratchKeyspace(Files.createTempDirectory("store-bench-micro-"), keys);
@@ -66,7 +66,7 @@ final class ScratchKeyspace implements AutoCloseable {
             }
             return scratch;
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot create a temporary folder", e);
+            throw new UncheckedIOException("cannot create a temporary directory", e);
         }
     }
 
@@ -113,12 +113,12 @@ final class ScratchKeyspace implements AutoCloseable {
     private static final class Deaf implements AppliedListener {
         @Override
         public void onApplied(List<RevisionEvents> revisions, long currentRevision, long compactRevision) {
-            // The hub has a benchmark of its own.
+            // The watch hub has its own benchmark.
         }
 
         @Override
         public void onSnapshotInstalled(long currentRevision, long compactRevision) {
-            // No snapshots here.
+            // The benchmarks install no snapshots.
         }
     }
 }

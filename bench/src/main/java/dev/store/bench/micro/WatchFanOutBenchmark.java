@@ -33,14 +33,17 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.infra.Blackhole;
 
-/** One put of a key that many watch: from the hub's listener to encoded bytes in every watcher's hands, on one thread. */
+/**
+ * Measures the fan-out of one put to many watchers on a single thread, from the hub's listener until every watcher has
+ * the encoded event.
+ */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class WatchFanOutBenchmark {
     private static final int PAGE_BYTES = 64 << 10;
 
-    /** Watchers of the key. */
+    /** The number of watchers of the key. */
     @Param({"1", "1000"})
     public int watchers;
 
@@ -64,14 +67,14 @@ public class WatchFanOutBenchmark {
         }
     }
 
-    /** Ends them. */
+    /** Closes the watchers. */
     @TearDown(Level.Trial)
     public void close() {
         open.forEach(Watcher::close);
         open.clear();
     }
 
-    /** One change to all of them. */
+    /** Delivers one change to all watchers. */
     @Benchmark
     public void put(Blackhole hole) {
         revision++;
@@ -94,7 +97,7 @@ public class WatchFanOutBenchmark {
         return hub;
     }
 
-    /** An empty keyspace: nobody falls behind here. */
+    /** An empty keyspace. It is never read, because no watcher falls behind in this benchmark. */
     private static final class Nothing implements WatchSource, History {
         @Override
         public History history() {
@@ -103,7 +106,7 @@ public class WatchFanOutBenchmark {
 
         @Override
         public KeyspaceView view() {
-            throw new IllegalStateException("a snapshot was read (expected: none is asked for)");
+            throw new IllegalStateException("a snapshot was read (expected: no watcher requests one)");
         }
 
         @Override
@@ -119,7 +122,7 @@ public class WatchFanOutBenchmark {
         @Override
         public HistoryPage read(
                 long fromRevision, long throughRevision, KeyRange range, int maxBytes, boolean withPrevious) {
-            throw new IllegalStateException("history was read from " + fromRevision + " (expected: nobody is late)");
+            throw new IllegalStateException("history was read from " + fromRevision + " (expected: no watcher falls behind)");
         }
 
         @Override

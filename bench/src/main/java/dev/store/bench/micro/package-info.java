@@ -1,4 +1,4 @@
-/** JMH benchmarks of the inner parts. */
+/** JMH benchmarks of single components. */
 @NullMarked
 package dev.store.bench.micro;
 

@@ -5,14 +5,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Memory of a cluster at rest.
+ * The resource usage of an idle cluster.
  *
- * @param state what it holds
- * @param node figures of the nodes over the stretch; memory is the largest node's
- * @param seconds length of the stretch
+ * @param state a description of the cluster's data
+ * @param node the usage of the nodes during the interval; memory is that of the largest node
+ * @param seconds the length of the interval
  */
 record MemoryFigure(String state, ProcessFigures node, double seconds) {
-    /** Part of one core that all nodes together use while nothing is asked. */
+    /** Returns the number of cores that all nodes together use without requests. */
     double idleCores() {
         return node.cpuMicros() / 1e6 / seconds;
     }

@@ -21,7 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Measures section after section and writes what came out. */
+/** Runs the sections of {@code bench report}, and formats their results. */
 public final class Report {
     private static final int NODES = 3;
     private static final int THREADS = 2;
@@ -37,14 +37,14 @@ public final class Report {
     private final PrintStream progress;
     private final List<Measurement> measurements = new ArrayList<>();
     private final List<MemoryFigure> memory = new ArrayList<>();
-    /** Whether the cluster has not been put to work yet. */
+    /** Whether the current cluster has not run a workload yet. */
     private boolean fresh;
 
     /**
-     * Makes an empty report.
+     * Creates an empty report.
      *
-     * @param jvmOptions replaces the nodes' memory and collector flags; empty for the defaults
-     * @param keys keys of the section on memory
+     * @param jvmOptions replaces the nodes' heap and garbage collector flags; empty for the defaults
+     * @param keys the number of keys in the memory section
      */
     public Report(Path home, String jvmOptions, Duration warmUp, Duration measured, long keys, PrintStream progress) {
         this.home = home;
@@ -71,7 +71,10 @@ public final class Report {
         }
     }
 
-    /** 50,000 instances that beat every 10 s are five messages of a thousand in a second. */
+    /**
+     * Measures services, locks and configuration. 50,000 instances with a heartbeat every 10 s are five requests of
+     * 1,000 heartbeats per second.
+     */
     private void faces(LocalCluster cluster) {
         LoadSettings settings = settings(100_000, 0);
         load(cluster, 8, 64, List.of("service-register", "get-serializable", "service-resolve"), settings);
@@ -96,9 +99,9 @@ public final class Report {
     }
 
     /**
-     * Who puts the load on.
+     * The clients that generate the load.
      *
-     * @param rate operations in a second; 0: as many as it takes
+     * @param rate the operations per second, or 0 for maximum throughput
      */
     private record Crowd(int connections, int clients, int rate) {
         @Override
@@ -107,7 +110,7 @@ public final class Report {
                     + (clients == 1 ? " client / " : " clients / ")
                     + connections
                     + (connections == 1 ? " connection" : " connections")
-                    + (rate == 0 ? "" : ", " + rate + " in a second");
+                    + (rate == 0 ? "" : ", " + rate + " per second");
         }
     }
 
@@ -153,7 +156,7 @@ public final class Report {
         return new LoadSettings(keySpace, false, 8, 256, load, 1_000, false, 2, false, 1_000, 10);
     }
 
-    /** The report for people. */
+    /** Returns the report as Markdown. */
     public String markdown(Map<String, Object> facts) {
         StringBuilder text = new StringBuilder();
         facts.forEach((name, value) -> text.append("- ")
@@ -165,7 +168,7 @@ public final class Report {
             text.append('\n').append(Table.of(measurements));
         }
         if (!memory.isEmpty()) {
-            text.append("\n| at rest | RSS MiB, largest node | peak MiB | idle CPU, all nodes |\n|---|---|---|---|\n");
+            text.append("\n| idle | RSS MiB, largest node | peak MiB | idle CPU, all nodes |\n|---|---|---|---|\n");
             for (MemoryFigure figure : memory) {
                 text.append(String.format(
                         Locale.ROOT,
@@ -179,7 +182,7 @@ public final class Report {
         return text.toString();
     }
 
-    /** The report for programs. */
+    /** Returns the report as a map for the JSON output. */
     public Map<String, Object> asMap(Map<String, Object> facts) {
         Map<String, Object> map = new LinkedHashMap<>();
         map.put("machine", facts);
@@ -193,7 +196,7 @@ public final class Report {
             TimeUnit.NANOSECONDS.sleep(length.toNanos());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while the cluster was at rest", e);
+            throw new IllegalStateException("interrupted while measuring the idle cluster", e);
         }
     }
 }

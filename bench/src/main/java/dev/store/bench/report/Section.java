@@ -1,13 +1,13 @@
 package dev.store.bench.report;
 
-/** A part of the report; each starts a fresh cluster. */
+/** A section of {@code bench report}. Each section runs on a fresh cluster. */
 public enum Section {
-    /** 1000 clients over 100 connections: put, linearizable get, serializable get. */
+    /** Puts, linearizable gets and serializable gets by 1,000 clients over 100 connections. */
     THROUGHPUT,
-    /** One client's put. */
+    /** Sequential puts by one client. */
     SINGLE,
-    /** Services, locks and configuration: calls, heartbeats, and changes that subscribers see. */
+    /** Services, locks and configuration: requests, heartbeats, and delivery to subscribers. */
     FACES,
-    /** Resident memory: idle, and with many keys. */
+    /** Resident memory of an empty cluster and of one with many keys. */
     MEMORY
 }

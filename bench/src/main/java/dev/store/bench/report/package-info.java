@@ -1,4 +1,4 @@
-/** The fixed set of measurements of Store's own API. */
+/** {@code bench report}: a fixed set of benchmarks of Store's own API. */
 @NullMarked
 package dev.store.bench.report;
 

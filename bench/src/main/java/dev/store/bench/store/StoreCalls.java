@@ -22,7 +22,7 @@ import dev.store.bench.load.Operation;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Operations that are one or two unary calls. */
+/** The operations over Store's API that consist of one or two unary calls. */
 final class StoreCalls {
     private static final int PAGE = 10_000;
     private static final long PAGE_BYTES = 4 << 20;
@@ -35,7 +35,7 @@ final class StoreCalls {
         this.connections = connections;
     }
 
-    /** Neighbouring keys, as many as the limit. */
+    /** Reads as many consecutive keys as the limit. */
     Operation range(LoadSettings settings) {
         Data data = new Data(settings);
         long starts = Math.max(1, settings.keySpace() - settings.limit());
@@ -56,7 +56,7 @@ final class StoreCalls {
         };
     }
 
-    /** The next page of all keys; after the last one the first again. For one client only. */
+    /** Reads the next page of all keys, and starts over after the last page. Supports only one client. */
     Operation pages() {
         Range first = Range.newBuilder()
                 .setKeys(KeySelector.newBuilder().setSpan(KeySpan.getDefaultInstance()))
@@ -69,7 +69,7 @@ final class StoreCalls {
                 KVGrpc.getRangeMethod(),
                 RangeRequest.newBuilder().setRange(next.get()).build(),
                 (RangeResponse page) -> {
-                    // Without a token it is the first page again.
+                    // The last page has an empty continuation token, which selects the first page again.
                     next.set(first.toBuilder()
                             .setContinuation(page.getResult().getContinuation())
                             .build());
@@ -84,7 +84,7 @@ final class StoreCalls {
         return (client, done) -> connections.call(client, LeaseGrpc.getGrantMethod(), request, done);
     }
 
-    /** Registers the client as an instance that must beat, and deregisters it. */
+    /** Registers the client as an instance with a TTL, and deregisters it. */
     Operation register() {
         return (client, done) -> {
             String service = "cycle-" + client % 16;

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
-/** Subscribers of one configuration entry, and what is published to them. */
+/** Publishes one configuration entry and subscribes to it, for the fan-out workload. */
 final class StoreConfigs implements FanOut.Wire {
     private static final ConfigKey ENTRY =
             ConfigKey.newBuilder().setGroup("bench").setName("pushed").build();
@@ -58,7 +58,7 @@ final class StoreConfigs implements FanOut.Wire {
                 ConfigPublishRequest.newBuilder()
                         .addDrafts(ConfigDraft.newBuilder()
                                 .setKey(ENTRY)
-                                // An entry is text.
+                                // An entry must be text, so encode the value as Base64.
                                 .setContent(
                                         ByteString.copyFrom(Base64.getEncoder().encode(value.toByteArray()))))
                         .build(),

@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Load by Store's own API. */
+/** Creates workloads over Store's own API. */
 public final class StoreSession implements Session {
     private static final ByteString PROBE = ByteString.copyFromUtf8("probe");
     private static final ReadOptions SERIALIZABLE = ReadOptions.newBuilder()
@@ -31,7 +31,7 @@ public final class StoreSession implements Session {
 
     private final Connections connections;
 
-    /** Load over these connections, which are closed with it. */
+    /** Creates a session that owns and closes the connections. */
     public StoreSession(Connections connections) {
         this.connections = connections;
     }
@@ -71,10 +71,10 @@ public final class StoreSession implements Session {
                                 driver.timings())));
             case PUT_KEYS -> named("put", job, settings, driver);
             case READ_PAGES -> Optional.of(Workload.of(name, calls.pages()));
-            // Store's clients keep leases alive on streams.
+            // Store's clients always send keepalives on a long-lived stream.
             case KEEPALIVE -> Optional.empty();
             case EXPIRY, RECOVERY_POLLING, RECOVERY_BLOCKING, STARTUP, MEMORY, MEMORY_WATCHED ->
-                throw new IllegalArgumentException(name + " is no load");
+                throw new IllegalArgumentException(name + " is a one-time event, not a sustained workload");
         };
     }
 
@@ -107,7 +107,7 @@ public final class StoreSession implements Session {
                 patience);
     }
 
-    /** The members do the same as when they are asked by etcd's protocol. */
+    /** Returns empty: leases expire in the same way as those granted over etcd's protocol, which are measured. */
     @Override
     public Optional<Lapse> lapse() {
         return Optional.empty();

@@ -23,7 +23,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Watches of one key, a hundred or so on a stream. */
+/** Opens Store watches of one key, with a configurable number of watches per stream. */
 final class StoreWatches implements FanOut.Wire {
     private final Connections connections;
     private final int watchesPerStream;
@@ -34,7 +34,7 @@ final class StoreWatches implements FanOut.Wire {
         this.watchesPerStream = watchesPerStream;
     }
 
-    /** Watches that are opened and canceled, of a key for each client. */
+    /** Returns a workload in which each client repeatedly creates and cancels a watch of its own key. */
     static Workload cycles(String name, Connections connections, int clients) {
         return new WatchCycles<>(
                 name,

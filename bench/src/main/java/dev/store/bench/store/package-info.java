@@ -1,4 +1,4 @@
-/** Load by Store's own API, in the forms in which it is compared with other systems. */
+/** Workloads over Store's own API, in the forms that are compared with other systems. */
 @NullMarked
 package dev.store.bench.store;
 

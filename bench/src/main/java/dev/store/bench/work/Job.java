@@ -4,20 +4,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A work with how many take part.
+ * A workload type with its size.
  *
- * @param work what is done
- * @param count clients, watchers, leases or keys, as the work counts
- * @param connections connections of the load, spread over the nodes
+ * @param work the workload type
+ * @param count the number of clients, watchers, leases or keys, depending on the type
+ * @param connections the number of connections, spread over the nodes
  */
 public record Job(Work work, int count, int connections) {
     /**
-     * Clients that put what is watched. Many: a watcher of etcd that could not be told at once is told with all it has missed
-     * in the next of ten rounds a second, so that few puts under way would measure the wait for those rounds.
+     * The number of writers in the watch workloads. It is high because etcd catches up lagging watchers only ten times
+     * per second. With few puts in flight, the benchmark would measure the wait for those rounds.
      */
     public static final int WATCHED_PUTTERS = 256;
 
-    /** Clients that put where the number of a job counts something else. */
+    /** The number of writers in put workloads whose size counts watchers or keys. */
     public static final int PUTTERS = 64;
 
     private static final Pattern TEXT = Pattern.compile("([a-z-]+)(?:@(\\d{1,8})(?:/(\\d{1,5}))?)?");
@@ -31,7 +31,9 @@ public record Job(Work work, int count, int connections) {
         }
     }
 
-    /** The job of a text such as {@code put}, {@code put@64} or {@code put@1000/100}, with these numbers if it has none. */
+    /**
+     * Parses a job such as {@code put}, {@code put@64} or {@code put@1000/100}. The other arguments are the defaults.
+     */
     public static Job of(String text, int clients, int connections) {
         Matcher parts = TEXT.matcher(text);
         if (!parts.matches()) {
@@ -45,7 +47,7 @@ public record Job(Work work, int count, int connections) {
         return new Job(work, count, parts.group(3) == null ? Math.max(1, most) : Integer.parseInt(parts.group(3)));
     }
 
-    /** Logical clients, each with one operation at a time. */
+    /** Returns the number of logical clients, each with one operation in flight. */
     public int clients() {
         return switch (work) {
             case WATCH, WATCH_DELAY -> WATCHED_PUTTERS;
@@ -55,12 +57,12 @@ public record Job(Work work, int count, int connections) {
         };
     }
 
-    /** How many watches wait while it is done. */
+    /** Returns the number of watches that are open during the job. */
     public int watchers() {
         return work.counts() == Work.Counts.WATCHERS ? count : 0;
     }
 
-    /** As in "put, 64 clients / 8 connections". */
+    /** Returns a label such as "put, 64 clients / 8 connections". */
     public String label() {
         String number = count + " " + (count == 1 ? singular() : work.counts().word());
         if (work.stage() == Stage.EVENT) {

@@ -7,32 +7,32 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The connections of the load to a system, and how that system does what is compared. */
+/** The load generator's connections to one system, and that system's implementation of each workload. */
 public interface Session extends AutoCloseable {
-    /** The load of a job; empty where the system has nothing close to it. */
+    /** Returns the workload for a job, or empty if the system has no equivalent. */
     Optional<Workload> workload(Job job, LoadSettings settings, Driver driver);
 
     /** Puts all keys of the settings' key space. */
     void preload(LoadSettings settings);
 
-    /** Puts some key by a connection of its own number; fails after so long. */
+    /** Writes a probe key over the given connection, with a timeout. */
     CompletableFuture<?> put(int connection, Duration patience);
 
-    /** Reads some key likewise from the member itself, however old the answer may be. */
+    /** Reads the local, possibly stale state of the node behind the given connection, with a timeout. */
     CompletableFuture<?> read(int connection, Duration patience);
 
-    /** Leases that lapse together; empty where the system has nothing close to them. */
+    /** Returns the lease expiry benchmark, or empty if the system has no equivalent. */
     Optional<Lapse> lapse();
 
     @Override
     void close();
 
-    /** Leases with a key each, all due at about the same time. */
+    /** Many leases with one key each, which all expire at about the same time. */
     interface Lapse {
-        /** Makes them; returns {@link System#nanoTime} of the moment from which the first can be due. */
+        /** Creates the leases, and returns the earliest {@link System#nanoTime} at which one of them can expire. */
         long prepare(int leases);
 
-        /** How many keys are left. */
+        /** Returns the number of keys that still exist. */
         long left();
     }
 }

@@ -1,13 +1,13 @@
 package dev.store.bench.work;
 
-/** On what kind of cluster a work is measured; the works of one stage share a cluster. */
+/** The state of the cluster on which a workload is measured. The workloads of one stage share a cluster. */
 public enum Stage {
-    /** Holds all keys and was started anew after they were put, so that no write is fresh. */
+    /** Preloaded with all keys and then restarted, so that no recent write affects the reads. */
     READS,
-    /** Began empty. */
+    /** Initially empty. */
     WRITES,
-    /** Holds as many keys as the works on it say, and was started anew after they were put. */
+    /** Preloaded with the number of keys that the job specifies, and then restarted. */
     FILLED,
-    /** A cluster for this work alone, and one figure rather than load. */
+    /** A separate cluster for each job, which measures one value instead of a sustained load. */
     EVENT
 }

@@ -4,61 +4,69 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Something that each system can be asked to do. */
+/** A type of workload on which systems are compared. */
 public enum Work {
-    /** Puts of keys at random. */
+    /** Puts of random keys. */
     PUT(Stage.WRITES, Counts.CLIENTS, 0),
-    /** Puts of keys in order. */
+    /** Puts of sequential keys. */
     PUT_SEQUENTIAL(Stage.WRITES, Counts.CLIENTS, 0),
-    /** Linearizable gets, no write before. */
+    /** Linearizable gets, without recent writes. */
     GET(Stage.READS, Counts.CLIENTS, 0),
-    /** Serializable gets, no write before. */
+    /** Serializable gets, without recent writes. */
     GET_SERIALIZABLE(Stage.READS, Counts.CLIENTS, 0),
-    /** Linearizable ranges of 1000 neighbouring keys. */
+    /** Linearizable reads of 1,000 consecutive keys. */
     RANGE(Stage.READS, Counts.CLIENTS, 0),
     /** Linearizable gets after the puts of the stage. */
     GET_AFTER_WRITES(Stage.WRITES, Counts.CLIENTS, 0),
     /** Serializable gets after the puts of the stage. */
     GET_SERIALIZABLE_AFTER_WRITES(Stage.WRITES, Counts.CLIENTS, 0),
-    /** Transactions of ten puts and gets with a guard. */
+    /** Transactions with one comparison and ten puts and gets. */
     TXN(Stage.WRITES, Counts.CLIENTS, 0),
-    /** Many watchers of one key, put as fast as all get it. */
+    /** Many watchers of one key, which is written as fast as all of them receive the events. */
     WATCH(Stage.WRITES, Counts.WATCHERS, 1_000),
-    /** Many watchers of one key at a fixed rate of puts. */
+    /** Many watchers of one key, which is written at a fixed rate. */
     WATCH_DELAY(Stage.WRITES, Counts.WATCHERS, 1_000),
-    /** One publisher of a configuration entry, and subscribers on a stream each; a version has ended when all have it. */
+    /**
+     * One publisher of a configuration entry, and subscribers with a stream each. A publication completes when all
+     * subscribers have received it.
+     */
     CONFIG_PUSH(Stage.WRITES, Counts.WATCHERS, 100),
-    /** Watches that are opened and canceled again, by clients on a stream each. */
+    /** Clients with a stream each repeatedly create and cancel a watch. */
     WATCH_CREATE(Stage.WRITES, Counts.CLIENTS, 0),
-    /** Puts of keys at random, while many watchers wait for a key that nobody puts. */
+    /** Puts of random keys, while many watchers watch a key that is never written. */
     PUT_IDLE_WATCHES(Stage.WRITES, Counts.WATCHERS, 100_000),
-    /** Each client locks and unlocks a lock of its own. */
+    /** Each client locks and unlocks its own lock. */
     LOCK(Stage.WRITES, Counts.CLIENTS, 8),
-    /** All clients want one lock; its hand-over is timed. */
+    /** All clients contend for one lock, and the hand-over is timed. */
     LOCK_CONTENDED(Stage.WRITES, Counts.CLIENTS, 8),
-    /** An instance is registered under a lease of its own, and deregistered: one operation. */
+    /** Each operation registers an instance under a new lease, and deregisters it. */
     REGISTER(Stage.WRITES, Counts.CLIENTS, 0),
-    /** Keepalives, a call for each. */
+    /** Keepalives, each on a new stream. */
     KEEPALIVE(Stage.WRITES, Counts.CLIENTS, 0),
-    /** Keepalives on a stream for each client. */
+    /** Keepalives on one long-lived stream per client. */
     KEEPALIVE_STREAM(Stage.WRITES, Counts.CLIENTS, 0),
-    /** Grants of leases that stay. */
+    /** Grants of leases that outlive the run. */
     LEASE_GRANT(Stage.WRITES, Counts.CLIENTS, 0),
-    /** One client reads all keys in order, page by page of 10,000; a page is an operation. */
+    /** One client reads all keys in order, in pages of 10,000. Each page is one operation. */
     READ_PAGES(Stage.FILLED, Counts.KEYS, 1_000_000),
-    /** Puts of keys at random where so many exist. */
+    /** Puts of random keys into a preloaded keyspace. */
     PUT_KEYS(Stage.FILLED, Counts.KEYS, 1_000_000),
-    /** From the moment at which many leases with a key each are due until no key is left. */
+    /** The time from the expiry of many leases, with one key each, until all keys are deleted. */
     EXPIRY(Stage.EVENT, Counts.LEASES, 10_000),
-    /** From SIGKILL of the leader to the first acknowledged put of a client that asks again and again. */
+    /**
+     * The time from SIGKILL of the leader to the first acknowledged put of a client that retries with a short timeout.
+     */
     RECOVERY_POLLING(Stage.EVENT, Counts.CLIENTS, 1),
-    /** From SIGKILL of the leader until a put is acknowledged that was sent right after it. */
+    /** The time from SIGKILL of the leader to the acknowledgement of a put that was sent right after the signal. */
     RECOVERY_BLOCKING(Stage.EVENT, Counts.CLIENTS, 1),
-    /** From the start of all processes, on so many keys, to the first serializable read. */
+    /** The time from starting all processes on a preloaded keyspace to the first serializable read. */
     STARTUP(Stage.EVENT, Counts.KEYS, 100_000),
-    /** Resident memory of the largest node with so many keys, after it came to rest. */
+    /** The resident memory of the largest node, when idle with the given number of keys. */
     MEMORY(Stage.EVENT, Counts.KEYS, 100_000),
-    /** The same with so many watchers of one key, a hundred on a stream, and no keys. */
+    /**
+     * The resident memory of the largest node, with no keys and the given number of watchers of one key, 100 per
+     * stream.
+     */
     MEMORY_WATCHED(Stage.EVENT, Counts.WATCHERS, 10_000);
 
     private final Stage stage;
@@ -71,45 +79,45 @@ public enum Work {
         this.usual = usual;
     }
 
-    /** What the number of a job counts. */
+    /** The unit of a job's size. */
     public enum Counts {
         CLIENTS,
         WATCHERS,
         LEASES,
         KEYS;
 
-        /** As in "64 clients". */
+        /** Returns the plural noun, as in "64 clients". */
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /** On what cluster it is measured. */
+    /** Returns the stage in which the workload is measured. */
     public Stage stage() {
         return stage;
     }
 
-    /** What its number counts. */
+    /** Returns the unit of the workload's size. */
     public Counts counts() {
         return counts;
     }
 
-    /** The number if none is said; 0: the one of the whole run. */
+    /** Returns the default size, or 0 if the run's number of clients is the default. */
     public int usual() {
         return usual;
     }
 
-    /** Its name on the command line and in results. */
+    /** Returns the name used on the command line and in results. */
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Whether the events that watchers get are what is counted and timed, rather than operations. */
+    /** Returns whether the results count and time the watchers' events instead of the operations. */
     public boolean countsEvents() {
         return this == WATCH || this == WATCH_DELAY || this == CONFIG_PUSH;
     }
 
-    /** The work of a label. */
+    /** Returns the workload type with this label. */
     public static Work of(String label) {
         return Arrays.stream(values())
                 .filter(work -> work.label().equals(label))

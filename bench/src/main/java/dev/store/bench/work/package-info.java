@@ -1,4 +1,4 @@
-/** What systems are asked to do when they are compared, and what each must offer for it. */
+/** Defines the workloads on which systems are compared, and the interface that each system implements for them. */
 @NullMarked
 package dev.store.bench.work;
 

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.HdrHistogram.Histogram;
 
-/** One change of a service, and who has heard of it. */
+/** Tracks the delivery of one change of a service to its subscribers. */
 final class Change {
     private final String service;
     private final Histogram times;
@@ -13,10 +13,10 @@ final class Change {
     private final CompletableFuture<Void> known = new CompletableFuture<>();
 
     /**
-     * A change that begins now.
+     * Starts timing a change.
      *
-     * @param followers how many are to hear of it
-     * @param times of all who heard, in nanoseconds
+     * @param followers the number of subscribers that must receive it
+     * @param times the histogram that collects the delays, in nanoseconds
      */
     Change(String service, int followers, Histogram times) {
         this.service = service;
@@ -24,7 +24,7 @@ final class Change {
         this.missing = new AtomicInteger(followers);
     }
 
-    /** One has had an answer; says whether the change was meant for it. */
+    /** Records a response to a proxy, and returns whether the proxy subscribes to the changed service. */
     boolean told(Proxy proxy) {
         if (!proxy.follows(service)) {
             return false;
@@ -36,7 +36,7 @@ final class Change {
         return true;
     }
 
-    /** Completes when all followers have heard. */
+    /** Returns a future that completes when all subscribers have received the change. */
     CompletableFuture<Void> known() {
         return known;
     }

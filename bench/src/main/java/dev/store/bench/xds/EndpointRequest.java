@@ -13,10 +13,11 @@ import java.io.UncheckedIOException;
 import java.util.List;
 
 /**
- * A request for endpoints of Envoy's protocol, written by hand: the driver sees no classes of the server.
+ * An xDS {@code DiscoveryRequest} for endpoints (EDS). It is encoded by hand, because the benchmark cannot use the
+ * server's classes.
  *
- * @param node id of the client
- * @param version that it has taken over, and the nonce of the answer; empty in the first request
+ * @param node the id of the client
+ * @param version the version that the request acknowledges; like the nonce, it is empty in the first request
  */
 record EndpointRequest(String node, String version, String nonce, Names names) {
     private static final String TYPE = "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment";
@@ -29,7 +30,7 @@ record EndpointRequest(String node, String version, String nonce, Names names) {
     private static final int NODE_ID = 1;
     private static final int NODE_SOFTWARE = 6;
 
-    /** Names of resources, written once for all requests of a client. */
+    /** Resource names, encoded once for all requests of a client. */
     record Names(ByteString encoded) {
         static Names of(List<String> names) {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -46,7 +47,7 @@ record EndpointRequest(String node, String version, String nonce, Names names) {
         }
     }
 
-    /** What an answer says beside the endpoints themselves, and how long it is. */
+    /** The version, nonce, resource count and size of a {@code DiscoveryResponse}. */
     record Answer(String version, String nonce, int resources, int bytes) {}
 
     static final MethodDescriptor<EndpointRequest, Answer> METHOD =
@@ -94,7 +95,7 @@ record EndpointRequest(String node, String version, String nonce, Names names) {
     private static final class Answers implements MethodDescriptor.Marshaller<Answer> {
         @Override
         public InputStream stream(Answer answer) {
-            throw new UnsupportedOperationException("answers are only read");
+            throw new UnsupportedOperationException("responses are only parsed");
         }
 
         @Override

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** One client that follows the endpoints of some services, and takes over all that it is sent. */
+/** A simulated xDS client that subscribes to the endpoints of some services, and ACKs every response. */
 final class Proxy {
     private final String name;
     private final Set<String> services;
@@ -20,7 +20,7 @@ final class Proxy {
     private final BiConsumer<Proxy, Answer> told;
     private volatile @Nullable Stream open;
 
-    /** @param told is told of each answer */
+    /** Creates a proxy that passes each response to {@code told}. */
     Proxy(String name, List<String> services, BiConsumer<Proxy, Answer> told) {
         this.name = name;
         this.services = Set.copyOf(services);
@@ -32,7 +32,7 @@ final class Proxy {
         return services.contains(service);
     }
 
-    /** Whether it has heard of all that it follows since it connected last. */
+    /** Returns whether the proxy has received all its services since it last connected. */
     boolean isComplete() {
         Stream stream = open;
         return stream != null && stream.resources.get() >= services.size();
@@ -46,7 +46,7 @@ final class Proxy {
         stream.requests.onNext(new EndpointRequest(name, "", "", names));
     }
 
-    /** Whoever ends the connection does not want to hear how the stream ended. */
+    /** Detaches from the stream, so that closing the connection is not reported as an error. */
     void forget() {
         open = null;
     }

@@ -16,7 +16,10 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/** Proxies that follow services, each the same number of them, all at one member, and each with a connection of its own. */
+/**
+ * A fleet of simulated xDS proxies. Each subscribes to the same number of services, over its own connection to the same
+ * member.
+ */
 public final class ProxyFleet implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final int FIRST_PORT = 1_000;
@@ -33,11 +36,11 @@ public final class ProxyFleet implements AutoCloseable {
     private int port = FIRST_PORT;
 
     /**
-     * A fleet that is not connected yet.
+     * Creates a fleet that is not connected yet.
      *
-     * @param member host:port of the member
-     * @param process of the member
-     * @param followers how many proxies follow each service
+     * @param member the member's host:port
+     * @param process the member's process id
+     * @param followers the number of proxies that subscribe to each service
      */
     public ProxyFleet(Registrar registrar, String member, long process, int count, int followers) {
         this.registrar = registrar;
@@ -54,7 +57,7 @@ public final class ProxyFleet implements AutoCloseable {
         }
     }
 
-    /** Connects all, and says how long that takes, and how much memory. */
+    /** Connects all proxies, and returns a report of the time and memory that this took. */
     public String connect() throws InterruptedException {
         long before = LiveHeap.bytes(process);
         long start = System.nanoTime();
@@ -63,7 +66,8 @@ public final class ProxyFleet implements AutoCloseable {
         long more = LiveHeap.bytes(process) - before;
         return String.format(
                 Locale.ROOT,
-                "%d proxies connected and told of all in %.1f s: %.1f KiB of heap each; the member has %d MiB resident",
+                "%d proxies connected and received all endpoints in %.1f s: %.1f KiB of heap each; the"
+                        + " member's RSS is %d MiB",
                 proxies.size(),
                 seconds,
                 more / 1024.0 / proxies.size(),
@@ -79,7 +83,7 @@ public final class ProxyFleet implements AutoCloseable {
         long end = System.nanoTime() + PATIENCE.toNanos();
         while (!proxies.stream().allMatch(Proxy::isComplete)) {
             if (System.nanoTime() > end) {
-                throw new IllegalStateException("not all proxies know their services within " + PATIENCE);
+                throw new IllegalStateException("not all proxies received their services within " + PATIENCE);
             }
             TimeUnit.MILLISECONDS.sleep(5);
         }
@@ -93,7 +97,7 @@ public final class ProxyFleet implements AutoCloseable {
         }
     }
 
-    /** Changes one endpoint at a time, and says when those that follow its service have it. */
+    /** Changes one endpoint at a time, and returns a report of the delays until its subscribers receive it. */
     public String change(int changes) {
         Histogram times = new ConcurrentHistogram(3);
         strangers.set(0);
@@ -113,8 +117,9 @@ public final class ProxyFleet implements AutoCloseable {
         Latency latency = Latency.of(times);
         return String.format(
                 Locale.ROOT,
-                "%d changes of an endpoint, from the start of the write to each of %d followers: p50 %.1f ms, p99 %.1f ms,"
-                        + " max %.1f ms; %.1f ms of the member's CPU each; %d answers with %d bytes to others",
+                "%d endpoint changes, from the start of the write to each of %d subscribers: p50 %.1f"
+                        + " ms, p99 %.1f ms, max %.1f ms; %.1f ms of the member's CPU time each; %d responses with"
+                        + " %d bytes to other proxies",
                 changes,
                 latency.count() / changes,
                 latency.p50() / 1e3,
@@ -125,13 +130,13 @@ public final class ProxyFleet implements AutoCloseable {
                 strangersBytes.get());
     }
 
-    /** One that differs from the last one of each endpoint, so that it is a change. */
+    /** Returns a port that differs from each endpoint's current one, so that the registration is a change. */
     private int nextPort() {
         port = port == LAST_PORT ? FIRST_PORT : port + 1;
         return port;
     }
 
-    /** Changes endpoints that no proxy follows; the member's CPU for each, in milliseconds. */
+    /** Changes an endpoint that has no subscribers, and returns the member's CPU time per change in milliseconds. */
     public double changeOthers(int changes) {
         ProcessFigures before = ProcessFigures.of(List.of(process));
         for (int i = 0; i < changes; i++) {
@@ -140,7 +145,7 @@ public final class ProxyFleet implements AutoCloseable {
         return ProcessFigures.of(List.of(process)).since(before).cpuMicros() / 1e3 / changes;
     }
 
-    /** Has all proxies come back at once while others write, and says how long the longest write took. */
+    /** Reconnects all proxies at once during sequential puts, and returns a report of the puts' latency. */
     public String reconnect() throws InterruptedException {
         Histogram quiet = new ConcurrentHistogram(3);
         Histogram busy = new ConcurrentHistogram(3);
@@ -163,8 +168,8 @@ public final class ProxyFleet implements AutoCloseable {
         }
         return String.format(
                 Locale.ROOT,
-                "all proxies come back at once: told of all after %.1f s; a put takes p50 %.1f ms meanwhile, at most %.1f ms"
-                        + " (before: %.1f and %.1f ms)",
+                "all proxies reconnected at once and received all endpoints in %.1f s; put latency"
+                        + " meanwhile: p50 %.1f ms, max %.1f ms (before: %.1f and %.1f ms)",
                 back.join(),
                 Latency.of(busy).p50() / 1e3,
                 Latency.of(busy).max() / 1e3,
@@ -172,7 +177,7 @@ public final class ProxyFleet implements AutoCloseable {
                 Latency.of(quiet).max() / 1e3);
     }
 
-    /** Ends all connections. */
+    /** Closes all connections. */
     @Override
     public void close() {
         proxies.forEach(Proxy::forget);

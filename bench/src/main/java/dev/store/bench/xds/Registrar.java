@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 
-/** Writes: endpoints of services, and what has nothing to do with them. */
+/** Makes the writes of the xDS benchmark: registrations of endpoints, and unrelated puts. */
 public final class Registrar {
     private static final int AT_ONCE = 256;
     private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -21,7 +21,7 @@ public final class Registrar {
     private final Connections writers;
     private final int services;
 
-    /** @param services by number, see {@link #service} */
+    /** Creates a writer for {@code services} services, which are named by {@link #service}. */
     public Registrar(Connections writers, int services) {
         this.writers = writers;
         this.services = services;
@@ -35,7 +35,7 @@ public final class Registrar {
         return "service-" + i;
     }
 
-    /** Registers so many endpoints, spread over all services. */
+    /** Registers endpoints, spread over all services. */
     public void register(int endpoints) throws InterruptedException {
         Semaphore room = new Semaphore(AT_ONCE);
         for (int i = 0; i < endpoints; i++) {
@@ -45,7 +45,7 @@ public final class Registrar {
         room.acquire(AT_ONCE);
     }
 
-    /** Registers an endpoint, or gives it another port. */
+    /** Registers an endpoint, or changes its port. */
     CompletableFuture<?> register(String service, int endpoint, int port) {
         return writers.ask(
                 endpoint,
@@ -62,7 +62,7 @@ public final class Registrar {
                 PATIENCE);
     }
 
-    /** Puts a key, and says how many nanoseconds that took. */
+    /** Puts a key, and returns the latency in nanoseconds. */
     long put() {
         long start = System.nanoTime();
         ByteString key = ByteString.copyFromUtf8("bench");

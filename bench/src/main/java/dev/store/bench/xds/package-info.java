@@ -1,4 +1,4 @@
-/** Many clients of the control plane at once. */
+/** Benchmarks the xDS control plane with many simulated proxies. */
 @NullMarked
 package dev.store.bench.xds;
 

@@ -3,7 +3,7 @@ package dev.store.bench.zookeeper;
 import dev.store.bench.load.Operation;
 import org.apache.zookeeper.KeeperException;
 
-/** Turns result codes into outcomes. */
+/** Converts ZooKeeper result codes to operation outcomes. */
 final class Answers {
     private Answers() {}
 
@@ -11,13 +11,13 @@ final class Answers {
         return code == KeeperException.Code.OK.intValue();
     }
 
-    /** Name of a result code. */
+    /** Returns the name of a result code. */
     static String name(int code) {
         KeeperException.Code known = KeeperException.Code.get(code);
         return known == null ? "CODE_" + code : known.name();
     }
 
-    /** Ends an operation by its last result. */
+    /** Completes an operation with the result of its last request. */
     static void tell(int code, Operation.Done done) {
         if (isOk(code)) {
             done.succeeded();

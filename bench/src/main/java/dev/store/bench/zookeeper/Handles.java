@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
 
-/** Sessions with ZooKeeper, each on a connection of its own, spread over the nodes. */
+/** A pool of ZooKeeper sessions, each on its own connection, spread over the nodes. */
 final class Handles implements AutoCloseable {
     private static final int SESSION_TIMEOUT_MILLIS = 30_000;
     private static final long CONNECT_SECONDS = 60;
@@ -17,7 +17,7 @@ final class Handles implements AutoCloseable {
     private final List<ZooKeeper> handles = new ArrayList<>();
     private final CountDownLatch connected;
 
-    /** So many sessions, number i with node i modulo their number; does not wait until they are there. */
+    /** Opens {@code count} sessions, assigned to the nodes round-robin, without waiting for them to connect. */
     Handles(List<String> endpoints, int count) {
         connected = new CountDownLatch(count);
         for (int i = 0; i < count; i++) {
@@ -25,32 +25,32 @@ final class Handles implements AutoCloseable {
         }
     }
 
-    /** The session of a logical client. */
+    /** Returns the session of a logical client. */
     ZooKeeper of(int client) {
         return handles.get(client % handles.size());
     }
 
-    /** All of them. */
+    /** Returns all sessions. */
     List<ZooKeeper> all() {
         return List.copyOf(handles);
     }
 
-    /** Waits until all sessions have begun. */
+    /** Waits until all sessions are connected. */
     void awaitConnected() {
         try {
             if (!connected.await(CONNECT_SECONDS, TimeUnit.SECONDS)) {
-                throw new IllegalStateException("sessions missing after " + CONNECT_SECONDS + " s: "
+                throw new IllegalStateException("sessions not connected after " + CONNECT_SECONDS + " s: "
                         + connected.getCount() + " of " + handles.size());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while sessions began", e);
+            throw new IllegalStateException("interrupted while connecting sessions", e);
         }
     }
 
     @Override
     public void close() {
-        // Sessions end side by side: each is a round through the log.
+        // Close the sessions in parallel, because each close is a replicated write.
         handles.parallelStream().forEach(handle -> {
             try {
                 handle.close(1_000);

@@ -15,7 +15,7 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 
-/** Nodes below the root as keys: their data is set and read. */
+/** The ZooKeeper key-value operations. Each key is a znode below the root. */
 final class ZookeeperKv {
     private final Handles handles;
     private final LoadSettings settings;
@@ -27,7 +27,7 @@ final class ZookeeperKv {
         this.data = new Data(settings);
     }
 
-    /** Sets the data of nodes, which are made before if they are not there. */
+    /** Returns a workload that sets the data of znodes. It first creates them if they do not exist. */
     Workload put(String name) {
         Workload puts = Workload.of(name, (client, done) -> handles.of(client)
                 .setData(
@@ -59,13 +59,16 @@ final class ZookeeperKv {
         };
     }
 
-    /** Reads what the node has that is asked; with a {@code sync} sent before it, no older than the question. */
+    /**
+     * Reads from the connected server. With {@code upToDate}, a preceding {@code sync} makes the read at least as new
+     * as the request.
+     */
     Operation get(boolean upToDate) {
         return (client, done) -> {
             ZooKeeper handle = handles.of(client);
             String key = nextPath();
             if (upToDate) {
-                // What one session sends is done in that order, so its outcome need not be awaited.
+                // A session's requests are processed in order, so there is no need to wait for the sync.
                 handle.sync(key, (code, path, context) -> {}, null);
             }
             AsyncCallback.DataCallback read = (code, path, context, bytes, stat) -> Answers.tell(code, done);
@@ -73,7 +76,7 @@ final class ZookeeperKv {
         };
     }
 
-    /** Makes all nodes. */
+    /** Creates all znodes. */
     void preload() {
         Preload.run(settings.keySpace(), this::createAll);
     }
@@ -104,10 +107,10 @@ final class ZookeeperKv {
         try {
             return handles.of(0).exists(path, false) != null;
         } catch (KeeperException e) {
-            throw new IllegalStateException("cannot look for " + path, e);
+            throw new IllegalStateException("cannot check the existence of " + path, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while keys were looked for", e);
+            throw new IllegalStateException("interrupted while checking for keys", e);
         }
     }
 

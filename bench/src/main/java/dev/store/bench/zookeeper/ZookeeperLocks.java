@@ -12,8 +12,8 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 
 /**
- * ZooKeeper's lock recipe: an ephemeral node with a sequence number for each that wants the lock, the lowest holds it, and
- * each other one watches the one before it.
+ * ZooKeeper's lock recipe. Each contender creates an ephemeral sequential znode. The lowest one holds the lock, and
+ * every other contender watches its predecessor.
  */
 final class ZookeeperLocks implements Workload {
     private final Handles handles;
@@ -39,12 +39,12 @@ final class ZookeeperLocks implements Workload {
             try {
                 handles.of(0).create(parent(client), new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             } catch (KeeperException.NodeExistsException e) {
-                // Of another client, or of a run before.
+                // Another client or an earlier run created it.
             } catch (KeeperException e) {
-                throw new IllegalStateException("cannot make " + parent(client), e);
+                throw new IllegalStateException("cannot create " + parent(client), e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new IllegalStateException("interrupted while nodes were made", e);
+                throw new IllegalStateException("interrupted while creating znodes", e);
             }
         }
     }
@@ -64,7 +64,7 @@ final class ZookeeperLocks implements Workload {
         return contended ? "/lock-one" : "/lock-" + client;
     }
 
-    /** One lock and unlock of a client. */
+    /** One lock and unlock cycle of a client. */
     private final class Attempt {
         private final ZooKeeper handle;
         private final String parent;
@@ -129,7 +129,8 @@ final class ZookeeperLocks implements Workload {
                     parent + "/" + before,
                     watcher,
                     (code, path, context, stat) -> {
-                        // The watch of a node that is gone already tells only when it is made again, which it never is.
+                        // The predecessor is already gone. Its watch would fire only if it were created again, which
+                        // never happens.
                         if (code == KeeperException.Code.NONODE.intValue()) {
                             look(own);
                         } else if (!Answers.isOk(code)) {

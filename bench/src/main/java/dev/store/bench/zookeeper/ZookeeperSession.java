@@ -17,14 +17,14 @@ import org.apache.zookeeper.AsyncCallback;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
 
-/** Load on ZooKeeper. */
+/** Creates workloads for ZooKeeper. */
 public final class ZookeeperSession implements Session {
     private static final byte[] RECORD = new byte[200];
 
     private final List<String> endpoints;
     private final Handles handles;
 
-    /** Opens so many sessions, spread over the nodes. */
+    /** Opens one session per connection, spread over the nodes. */
     public ZookeeperSession(List<String> endpoints, int connections) {
         this.endpoints = List.copyOf(endpoints);
         this.handles = new Handles(endpoints, connections);
@@ -41,18 +41,18 @@ public final class ZookeeperSession implements Session {
             case GET, GET_AFTER_WRITES -> Optional.of(Workload.of(name, keys.get(true)));
             case GET_SERIALIZABLE, GET_SERIALIZABLE_AFTER_WRITES -> Optional.of(Workload.of(name, keys.get(false)));
             case WATCH_CREATE -> Optional.of(Workload.of(name, new ZookeeperWatchCycles(handles)::cycle));
-            // A node that is watched; what is in it, its watchers would have to ask for.
+            // ZooKeeper's events carry no value. The watchers do not read it afterwards.
             case WATCH, WATCH_DELAY, CONFIG_PUSH -> watch(job, settings, driver);
             case LOCK, LOCK_CONTENDED ->
                 Optional.of(new ZookeeperLocks(
                         handles, job.clients(), job.work() == Work.LOCK_CONTENDED, driver.timings()));
             case REGISTER -> Optional.of(Workload.of(name, this::register));
-            // No ranges by order, no reads in a transaction, no leases apart from sessions.
+            // ZooKeeper has no ordered ranges, no reads in a write transaction, and no leases other than sessions.
             case RANGE, READ_PAGES, TXN, KEEPALIVE, KEEPALIVE_STREAM, LEASE_GRANT -> Optional.empty();
-            // A watcher is a session of its own there, and a hundred thousand of those need as many connections.
+            // Each watcher needs its own session, so 100,000 watchers would need as many connections.
             case PUT_IDLE_WATCHES -> Optional.empty();
             case EXPIRY, RECOVERY_POLLING, RECOVERY_BLOCKING, STARTUP, MEMORY, MEMORY_WATCHED ->
-                throw new IllegalArgumentException(name + " is no load");
+                throw new IllegalArgumentException(name + " is a one-time event, not a sustained workload");
         };
     }
 
@@ -64,7 +64,7 @@ public final class ZookeeperSession implements Session {
                 new ZookeeperWatches(endpoints, handles, job.clients()), settings, job.clients(), driver.timings()));
     }
 
-    /** An ephemeral node, made and deleted. */
+    /** Creates and deletes an ephemeral znode. */
     private void register(int client, Operation.Done done) {
         handles.of(client)
                 .create(
@@ -111,7 +111,7 @@ public final class ZookeeperSession implements Session {
         return outcome.future;
     }
 
-    /** What lapses is a session, and ten thousand of those need ten thousand connections. */
+    /** Returns empty: in ZooKeeper only sessions expire, and 10,000 sessions need 10,000 connections. */
     @Override
     public Optional<Lapse> lapse() {
         return Optional.empty();

@@ -4,7 +4,7 @@ import dev.store.bench.load.Operation;
 import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.Watcher;
 
-/** Each client sets a persistent watch on a path of its own, and removes it. */
+/** The ZooKeeper watch creation workload: each client adds and removes a persistent watch on its own path. */
 final class ZookeeperWatchCycles {
     private static final Watcher NOBODY = event -> {};
 

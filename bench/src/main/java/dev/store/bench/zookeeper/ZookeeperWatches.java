@@ -15,11 +15,12 @@ import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Persistent watches, each in a session of its own, as a server tells a session of a change once. The events say which
- * node has changed, so each putter has a node of its own below the watched one.
+ * Opens persistent ZooKeeper watches for the fan-out workload. Each watch has its own session, because a server
+ * notifies a session only once per change. An event carries only a path, so each writer has its own znode below the
+ * watched one.
  */
 final class ZookeeperWatches implements FanOut.Wire {
-    /** Each session has two threads in its client. */
+    /** The maximum number of watchers, because each session uses two client threads. */
     static final int MOST = 1_000;
 
     private static final String PARENT = "/watched";
@@ -92,15 +93,15 @@ final class ZookeeperWatches implements FanOut.Wire {
         }
         try {
             if (!created.await(30, TimeUnit.SECONDS)) {
-                throw new IllegalStateException("nodes not made after 30 s: " + created.getCount());
+                throw new IllegalStateException("znodes not created after 30 s: " + created.getCount());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while nodes were made", e);
+            throw new IllegalStateException("interrupted while creating znodes", e);
         }
     }
 
-    /** One session does what it is sent in that order; a node may be there from a run before. */
+    /** Creates a znode unless an earlier run left it. All requests use one session, so the parent is created first. */
     private void create(String path, CountDownLatch created) {
         putters.of(0)
                 .create(

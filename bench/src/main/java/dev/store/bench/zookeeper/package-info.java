@@ -1,4 +1,4 @@
-/** Load by ZooKeeper's asynchronous Java client. */
+/** Workloads for ZooKeeper, through its asynchronous Java client. */
 @NullMarked
 package dev.store.bench.zookeeper;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests that the order of the systems alternates between blocks. */
 class BlockOrderTest {
     @Test
     void orderTurnsWithEachBlock() {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests the HTML page and the tables of a comparison. */
 class ComparePageTest {
     private static final Job PUT = new Job(Work.PUT, 64, 8);
     private static final Job RECOVERY = new Job(Work.RECOVERY_POLLING, 1, 1);
@@ -60,7 +61,7 @@ class ComparePageTest {
         full(PUT, 1_000, 2_500);
         results.hasNone(Peer.ZOOKEEPER, PUT);
 
-        assertThat(new CompareTable(results).text()).contains("| zookeeper  | no close form");
+        assertThat(new CompareTable(results).text()).contains("| zookeeper  | no equivalent");
     }
 
     private void full(Job job, double etcd, double store) {

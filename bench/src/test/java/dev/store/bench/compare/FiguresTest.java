@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
+/** Tests which metrics are extracted from a measurement. */
 class FiguresTest {
     private static final Latency OPERATIONS = new Latency(100, 2_000, 3_000, 4_000, 5_000, 6_000);
     private static final Latency EVENTS = new Latency(10_000, 20_000, 30_000, 40_000, 50_000, 60_000);

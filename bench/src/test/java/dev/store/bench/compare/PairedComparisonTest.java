@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the factors and the argument checks of {@link PairedComparison}. */
 class PairedComparisonTest {
     @Test
     void theFactorIsTakenWithinEachRound() {

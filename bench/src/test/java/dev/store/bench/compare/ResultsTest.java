@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests the statistics and the JSON output of {@link Results}. */
 class ResultsTest {
     private static final Job PUT = new Job(Work.PUT, 64, 8);
     private static final Results.Line LINE = new Results.Line(PUT, Phase.FULL);
@@ -30,7 +31,7 @@ class ResultsTest {
 
     @Test
     void factorIsTheMedianOfTheFactorsWithinTheBlocks() {
-        // The machine was slower with each block, for both alike.
+        // The machine gets slower with each block, equally for both systems.
         took(1, 1_000, 2_000);
         took(2, 500, 1_100);
         took(3, 100, 190);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the median and the number formats of {@link Spread}. */
 class SpreadTest {
     @Test
     void medianOfAnOddNumberIsTheOneInTheMiddle() {

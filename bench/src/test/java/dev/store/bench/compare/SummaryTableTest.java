@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests that {@link SummaryTable} computes factors within each block. */
 class SummaryTableTest {
     @Test
     void factorsAreTakenWithinEachBlock() {

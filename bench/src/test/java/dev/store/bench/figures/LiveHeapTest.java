@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 
+/** Tests the parsing of a JVM's class histogram. */
 class LiveHeapTest {
     @Test
     void theBytesOfAllClassesAreTheLastNumberOfTheTotal() {

@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 
+/** Tests the per-operation costs and the output formats of a {@link Measurement}. */
 class MeasurementTest {
     @Test
     void figuresAreSharedAmongTheOperations() {

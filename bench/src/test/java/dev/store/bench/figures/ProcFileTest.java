@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the parsing of process files in /proc. */
 class ProcFileTest {
     @Test
     void cpuTimeIsUserAndSystemTimeInMicroseconds() {

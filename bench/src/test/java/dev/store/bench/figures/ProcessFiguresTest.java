@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
+/** Tests the reading of the CPU time and memory usage of processes. */
 class ProcessFiguresTest {
     @Test
     void countersAreDifferencesAndMemoryIsTheLast() {

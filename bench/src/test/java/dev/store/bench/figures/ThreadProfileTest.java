@@ -6,6 +6,7 @@ import dev.store.bench.figures.ThreadProfile.Usage;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests the parsing of thread dumps and the grouping of threads. */
 class ThreadProfileTest {
     @Test
     void readsThreadDumpsOfJdk17And25() {

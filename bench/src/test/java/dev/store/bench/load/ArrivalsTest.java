@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/** Tests the schedule of open-loop workloads. */
 class ArrivalsTest {
     private static final long START = 1_000_000;
 

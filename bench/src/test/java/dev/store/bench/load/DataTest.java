@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 
+/** Tests the generated keys and values. */
 class DataTest {
     @Test
     void keysHaveTheirSizeAndTheOrderOfTheirNumbers() {

@@ -11,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
+/** Tests how {@link Driver} measures slow operations. */
 class DriverTest {
     @Test
     void anOperationThatTakesLongerThanIsMeasuredIsWaitedFor() {

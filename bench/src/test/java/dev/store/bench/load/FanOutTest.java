@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests how the fan-out workload handles a watch that cannot be opened. */
 @Timeout(20)
 class FanOutTest {
     @Test
@@ -27,6 +28,6 @@ class FanOutTest {
 
         assertThatThrownBy(watch::prepare)
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessage("a watch ended before all 2 were open: UNAVAILABLE");
+                .hasMessage("a watch failed before all 2 were open: UNAVAILABLE");
     }
 }

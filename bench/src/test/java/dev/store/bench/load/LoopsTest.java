@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests the closed-loop and open-loop load generators. */
 @Timeout(20)
 class LoopsTest {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 
+/** Tests the parsing and the labels of jobs. */
 class JobTest {
     @Test
     void nameAloneTakesTheNumbersOfTheRun() {
