@@ -23,9 +23,8 @@ import picocli.CommandLine.Option;
         name = "compare",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
-        description =
-                "Benchmarks several systems on fresh three-node clusters, one at a time, and writes the"
-                        + " results to compare.json, compare.html and compare.md.")
+        description = "Benchmarks several systems on fresh three-node clusters, one at a time, and writes the"
+                + " results to compare.json, compare.html and compare.md.")
 final class CompareCommand implements Callable<Integer> {
     private static final String EVERYTHING = "get,get-serializable,range@8,put,put@1000/100,put@1,put-sequential,"
             + "get-after-writes,get-serializable-after-writes,txn,watch@1000,watch@10000/100,watch-delay@1000,watch-create,"
@@ -55,9 +54,8 @@ final class CompareCommand implements Callable<Integer> {
     @Option(
             names = "--workloads",
             split = ",",
-            description =
-                    "Workloads as NAME, NAME@NUMBER or NAME@NUMBER/CONNECTIONS. NUMBER counts clients,"
-                            + " watchers, leases or keys. Default: " + EVERYTHING)
+            description = "Workloads as NAME, NAME@NUMBER or NAME@NUMBER/CONNECTIONS. NUMBER counts clients,"
+                    + " watchers, leases or keys. Default: " + EVERYTHING)
     private List<String> workloads = List.of();
 
     @Option(
@@ -82,7 +80,10 @@ final class CompareCommand implements Callable<Integer> {
     @Option(names = "--clients", description = "Number of clients, for workloads that do not specify it.")
     private int clients = 64;
 
-    @Option(names = "--connections", description = "Number of connections, for workloads that do not specify it. They are spread over the nodes.")
+    @Option(
+            names = "--connections",
+            description =
+                    "Number of connections, for workloads that do not specify it. They are spread over the nodes.")
     private int connections = 8;
 
     @Option(names = "--key-space", description = "Number of distinct keys.")
@@ -93,7 +94,8 @@ final class CompareCommand implements Callable<Integer> {
 
     @Option(
             names = "--quick",
-            description = "A short trial run: two blocks, short intervals and few workloads. The other options still apply.")
+            description =
+                    "A short trial run: two blocks, short intervals and few workloads. The other options still apply.")
     private boolean quick;
 
     @Option(names = "--folder", description = "Directory for the result files.")

@@ -20,7 +20,9 @@ import picocli.CommandLine.Option;
         description = "Registers and deregisters an instance at one node through each protocol, and polls another node"
                 + " through all protocols until the change is visible.")
 final class InterfacesCommand implements Callable<Integer> {
-    @Option(names = "--times", description = "Number of times that an instance is registered and deregistered for each pair of protocols.")
+    @Option(
+            names = "--times",
+            description = "Number of times that an instance is registered and deregistered for each pair of protocols.")
     private int times = 50;
 
     @Override

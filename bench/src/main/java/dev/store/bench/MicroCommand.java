@@ -22,7 +22,9 @@ final class MicroCommand implements Callable<Integer> {
     @Option(names = "--forks", description = "Number of JVMs for each benchmark.")
     private int forks = 1;
 
-    @Option(names = "--iterations", description = "Measured iterations in each JVM. Half as many warm-up iterations run first.")
+    @Option(
+            names = "--iterations",
+            description = "Measured iterations in each JVM. Half as many warm-up iterations run first.")
     private int iterations = 6;
 
     @Option(names = "--seconds", description = "Length of each iteration.")

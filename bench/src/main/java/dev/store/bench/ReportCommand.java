@@ -24,7 +24,10 @@ import picocli.CommandLine.Parameters;
         showDefaultValues = true,
         description = "Runs a fixed set of workloads on fresh three-node clusters, and writes a report.")
 final class ReportCommand implements Callable<Integer> {
-    @Parameters(arity = "0..*", description = "Sections to run: throughput, single, faces (services, configuration and locks), memory. Default: all.")
+    @Parameters(
+            arity = "0..*",
+            description =
+                    "Sections to run: throughput, single, faces (services, configuration and locks), memory. Default: all.")
     private List<String> sections = List.of();
 
     @Option(names = "--seconds", description = "Length of each measurement interval.")
@@ -36,7 +39,9 @@ final class ReportCommand implements Callable<Integer> {
     @Option(names = "--keys", description = "Number of keys in the memory section.")
     private long keys = 1_000_000;
 
-    @Option(names = "--jvm", description = "JVM flags that replace the nodes' default heap and garbage collector flags.")
+    @Option(
+            names = "--jvm",
+            description = "JVM flags that replace the nodes' default heap and garbage collector flags.")
     private String jvmOptions = "";
 
     @Option(names = "--file", description = "Path of the Markdown report. A JSON copy is written next to it.")

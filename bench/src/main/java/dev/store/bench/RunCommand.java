@@ -38,7 +38,10 @@ final class RunCommand implements Callable<Integer> {
                     + " lock per client), lock-contended (one lock for all clients).")
     private List<String> workloads = List.of();
 
-    @Option(names = "--endpoints", split = ",", description = "Endpoints of a running cluster to use instead of a fresh one.")
+    @Option(
+            names = "--endpoints",
+            split = ",",
+            description = "Endpoints of a running cluster to use instead of a fresh one.")
     private List<String> endpoints = List.of();
 
     @Option(names = "--ca", description = "CA bundle that verifies the members. Enables TLS.")
@@ -56,7 +59,9 @@ final class RunCommand implements Callable<Integer> {
     @Option(names = "--nodes", description = "Number of nodes of the fresh cluster.")
     private int nodes = 3;
 
-    @Option(names = "--jvm", description = "JVM flags that replace the nodes' default heap and garbage collector flags.")
+    @Option(
+            names = "--jvm",
+            description = "JVM flags that replace the nodes' default heap and garbage collector flags.")
     private String jvmOptions = "";
 
     @Option(names = "--connections", description = "Number of connections, spread over the nodes.")
@@ -74,8 +79,10 @@ final class RunCommand implements Callable<Integer> {
     @Option(names = "--warmup", description = "Seconds of warm-up before each interval.")
     private int warmUp = 20;
 
-    @Option(names = "--rate", description = "Operations per second, started on a fixed schedule (open loop). 0 runs at maximum throughput"
-            + " (closed loop).")
+    @Option(
+            names = "--rate",
+            description = "Operations per second, started on a fixed schedule (open loop). 0 runs at maximum throughput"
+                    + " (closed loop).")
     private double rate;
 
     @Option(names = "--key-space", description = "Number of distinct keys.")
@@ -105,7 +112,9 @@ final class RunCommand implements Callable<Integer> {
     @Option(names = "--exactly-once", description = "Send an operation id with each put, which makes it idempotent.")
     private boolean exactlyOnce;
 
-    @Option(names = "--watchers", description = "Number of watches in the watch workload, and of subscribers in the config workload.")
+    @Option(
+            names = "--watchers",
+            description = "Number of watches in the watch workload, and of subscribers in the config workload.")
     private int watchers = 1_000;
 
     @Option(names = "--watchers-per-stream", description = "Number of watches per stream.")

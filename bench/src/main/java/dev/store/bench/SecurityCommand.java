@@ -38,9 +38,8 @@ import picocli.CommandLine.Option;
         name = "security",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
-        description =
-                "Runs puts and gets alternately on an unsecured cluster and on one with TLS and access"
-                        + " control. Then runs puts during concurrent logins.")
+        description = "Runs puts and gets alternately on an unsecured cluster and on one with TLS and access"
+                + " control. Then runs puts during concurrent logins.")
 final class SecurityCommand implements Callable<Integer> {
     private static final String OPEN = "open";
     private static final String SECURED = "TLS and RBAC";
@@ -66,8 +65,7 @@ final class SecurityCommand implements Callable<Integer> {
     @Option(
             names = "--warmup",
             description =
-                    "Seconds of warm-up for each workload on each cluster. JIT compilation takes a"
-                            + " minute or two.")
+                    "Seconds of warm-up for each workload on each cluster. JIT compilation takes a" + " minute or two.")
     private int warmUp = 90;
 
     @Option(names = "--clients", description = "Number of logical clients.")

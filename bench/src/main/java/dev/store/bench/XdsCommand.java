@@ -14,9 +14,8 @@ import picocli.CommandLine.Option;
         name = "xds",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
-        description =
-                "Connects simulated proxies to a three-node cluster, changes endpoints, and then"
-                        + " reconnects all proxies at once.")
+        description = "Connects simulated proxies to a three-node cluster, changes endpoints, and then"
+                + " reconnects all proxies at once.")
 final class XdsCommand implements Callable<Integer> {
     @Option(names = "--proxies", description = "Number of proxies, all connected to one member.")
     private int proxies = 1_000;

@@ -43,7 +43,7 @@ class CompareIT {
     void etcdAndStoreDoTheSameByTheSameClientCode() {
         assertTrue(
                 EtcdCluster.find().isPresent(),
-                "there is no etcd to compare with; Debian has it in the package etcd-server");
+                "etcd is not installed; on Debian, install the package etcd-server");
         ByteArrayOutputStream progress = new ByteArrayOutputStream();
         Setup setup = new Setup(
                 Home.find(),
@@ -64,7 +64,7 @@ class CompareIT {
             assertThat(table.lines().filter(line -> line.startsWith("| " + job.label())))
                     .as(job.label())
                     .hasSize(2)
-                    .noneMatch(line -> line.contains("no close form"));
+                    .noneMatch(line -> line.contains("no equivalent"));
         }
         assertThat(comparison.page()).contains("<svg").contains("store-etcd");
         assertThat(comparison.json()).contains("\"ratio_to_base\"");

@@ -77,8 +77,8 @@ final class NodeProcess implements AutoCloseable {
     /** Throws, with the last log lines, if the process has exited. */
     void checkAlive() {
         if (!process.isAlive()) {
-            throw new ClusterException("node " + name + " exited with code " + process.exitValue()
-                    + "; last log lines:\n" + logTail());
+            throw new ClusterException(
+                    "node " + name + " exited with code " + process.exitValue() + "; last log lines:\n" + logTail());
         }
     }
 

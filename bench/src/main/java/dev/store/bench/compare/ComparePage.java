@@ -34,7 +34,9 @@ final class ComparePage {
 
     String html() {
         StringBuilder html = new StringBuilder("<!doctype html><html lang='en'><head><meta charset='utf-8'>");
-        html.append("<title>Store compared with other systems</title><style>").append(STYLE).append("</style></head><body>\n");
+        html.append("<title>Store compared with other systems</title><style>")
+                .append(STYLE)
+                .append("</style></head><body>\n");
         html.append("<h1>Store compared with other systems</h1>\n").append(whatRan());
         for (Results.Failure failure : results.failures()) {
             html.append("<p class='error'>")
@@ -44,11 +46,7 @@ final class ComparePage {
         }
         bars(html, "CPU time of all nodes per operation, in microseconds", Metric.SERVER_CPU, Phase.FULL);
         bars(html, "Maximum throughput, per second", Metric.PER_SECOND, Phase.FULL);
-        bars(
-                html,
-                "p99 latency in ms, at half the throughput of the slowest system",
-                Metric.P99,
-                Phase.STEADY);
+        bars(html, "p99 latency in ms, at half the throughput of the slowest system", Metric.P99, Phase.STEADY);
         bars(html, "Median latency in ms at the same load", Metric.P50, Phase.STEADY);
         bars(
                 html,

@@ -65,7 +65,8 @@ public final class FanOut implements Workload {
             throw e.getCause() instanceof IllegalStateException refused ? refused : new IllegalStateException(e);
         } catch (TimeoutException e) {
             throw new IllegalStateException(
-                    "watches open after " + OPENING_SECONDS + " s: " + arrivals.open + " (expected: " + watchers + ")", e);
+                    "watches open after " + OPENING_SECONDS + " s: " + arrivals.open + " (expected: " + watchers + ")",
+                    e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while opening watches", e);

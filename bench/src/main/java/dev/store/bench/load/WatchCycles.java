@@ -98,8 +98,9 @@ public final class WatchCycles<Q, R> implements Workload {
         void end() {
             if (failure == null) {
                 // An etcd watch stream stays open after a half-close, so cancel it.
-                requests.onError(
-                        Status.CANCELLED.withDescription("the workload has finished").asException());
+                requests.onError(Status.CANCELLED
+                        .withDescription("the workload has finished")
+                        .asException());
             }
         }
 

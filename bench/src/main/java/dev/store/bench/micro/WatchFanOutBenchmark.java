@@ -122,7 +122,8 @@ public class WatchFanOutBenchmark {
         @Override
         public HistoryPage read(
                 long fromRevision, long throughRevision, KeyRange range, int maxBytes, boolean withPrevious) {
-            throw new IllegalStateException("history was read from " + fromRevision + " (expected: no watcher falls behind)");
+            throw new IllegalStateException(
+                    "history was read from " + fromRevision + " (expected: no watcher falls behind)");
         }
 
         @Override
