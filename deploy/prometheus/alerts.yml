@@ -1,4 +1,4 @@
-# Alerts for a cluster that Prometheus scrapes as the job "store"; docs/operations/monitoring.md says how. alerts-test.yml tests each.
+# Alerts for a cluster that Prometheus scrapes as the job "store"; see docs/operations/monitoring.md. alerts-test.yml tests each alert.
 groups:
   - name: store
     rules:

@@ -1,4 +1,4 @@
-# Has Prometheus watch a cluster of Store, and all services that are registered there.
+# Scrapes a Store cluster without TLS or access control, and all services that are registered in it.
 global:
   scrape_interval: 15s
 rule_files:
