@@ -41,9 +41,7 @@ class CompareIT {
 
     @Test
     void etcdAndStoreDoTheSameByTheSameClientCode() {
-        assertTrue(
-                EtcdCluster.find().isPresent(),
-                "etcd is not installed; on Debian, install the package etcd-server");
+        assertTrue(EtcdCluster.find().isPresent(), "etcd is not installed; on Debian, install the package etcd-server");
         ByteArrayOutputStream progress = new ByteArrayOutputStream();
         Setup setup = new Setup(
                 Home.find(),

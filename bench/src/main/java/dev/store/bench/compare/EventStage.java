@@ -59,9 +59,7 @@ final class EventStage {
                     };
             if (value.isEmpty()) {
                 results.hasNone(peer, job);
-                progress.printf(
-                        "bench: %s: %s: this system has no equivalent workload%n",
-                        peer.label(), job.label());
+                progress.printf("bench: %s: %s: this system has no equivalent workload%n", peer.label(), job.label());
                 return;
             }
             boolean memory = job.work() == Work.MEMORY || job.work() == Work.MEMORY_WATCHED;

@@ -94,9 +94,7 @@ final class LoadStage {
                 cold ? COLD : Duration.ZERO);
         if (!run(peer, cluster, job, plan)) {
             results.hasNone(peer, job);
-            progress.printf(
-                    "bench: %s: %s: this system has no equivalent workload%n",
-                    peer.label(), job.label());
+            progress.printf("bench: %s: %s: this system has no equivalent workload%n", peer.label(), job.label());
             return false;
         }
         double rate = results.slowest(job, 1) / 2;
