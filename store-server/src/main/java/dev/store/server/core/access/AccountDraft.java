@@ -27,7 +27,7 @@ public final class AccountDraft extends AccountView {
     AccountDraft(KeyspaceView view, Caller caller) {
         super(view);
         this.principal = caller.principal();
-        // They lie in one place, whatever the call is about.
+        // All account records are in the default namespace, whatever the namespace of the call.
         this.command = RecordCommand.by(caller.in("").with(null));
     }
 
@@ -41,7 +41,7 @@ public final class AccountDraft extends AccountView {
         return found;
     }
 
-    /** Who makes the changes. */
+    /** The principal that makes the write. */
     String principal() {
         return principal;
     }
@@ -66,18 +66,18 @@ public final class AccountDraft extends AccountView {
         changes = true;
     }
 
-    /** Ends all logins of a user. */
+    /** Revokes all logins of a user. */
     void endLogins(String user) {
         command.deleteAll(RecordKey.of(RecordKind.LOGIN, user));
         changes = true;
     }
 
-    /** Demands that nothing of a kind has been put since. */
+    /** Makes the write conditional on no record of this kind having been put since the view's revision. */
     void demandNoNew(RecordKind kind) {
         command.whenNonePutAfter(RecordKey.of(kind), revision());
     }
 
-    /** Has the answer show a record as it is then. */
+    /** Makes the result include a record as it is after the write. */
     public void show(RecordKind kind, String name) {
         shown = RecordKey.of(kind, name);
     }

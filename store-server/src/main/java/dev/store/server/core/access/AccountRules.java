@@ -21,7 +21,10 @@ public final class AccountRules {
 
     private static final Pattern USER = Pattern.compile("[a-zA-Z0-9._@+:|/=-]{1," + Limits.USER_NAME_CHARACTERS + "}");
 
-    /** A user with such a name would be taken for a member's job, a service token or a provider's identity. */
+    /**
+     * A user with one of these prefixes would be mistaken for a system job, a service token or an identity provider's
+     * principal.
+     */
     private static final List<String> RESERVED =
             List.of(AccessTable.SYSTEM_PREFIX, AccessTable.TOKEN_PREFIX, AccessTable.PROVIDER_PREFIX);
 
@@ -39,8 +42,9 @@ public final class AccountRules {
             throw invalid(
                     "user",
                     PrintableText.of(name),
-                    "a name that begins with none of " + String.join(" ", RESERVED)
-                            + "; a Kubernetes service account needs no user, but a rule in access.providers");
+                    "a name that does not start with any of " + String.join(" ", RESERVED)
+                            + "; for a Kubernetes service account, add a rule to access.providers instead"
+                                    + " of a user");
         }
     }
 
@@ -55,12 +59,12 @@ public final class AccountRules {
         return name;
     }
 
-    /** A new password. */
+    /** Validates a new password. */
     public static String password(String password) {
         return password(password, Limits.PASSWORD_BYTES_MIN);
     }
 
-    /** A new password, for a protocol that has its own minimum length. */
+    /** Validates a new password for a protocol that has its own minimum length. */
     public static String password(String password, int minBytes) {
         int bytes = password.getBytes(java.nio.charset.StandardCharsets.UTF_8).length;
         if (bytes < minBytes || bytes > Limits.PASSWORD_BYTES_MAX) {
@@ -70,7 +74,7 @@ public final class AccountRules {
         return password;
     }
 
-    /** How long something lives that expires. */
+    /** Validates a TTL. */
     static Duration life(long ttlMs, Duration least, Duration most) {
         if (ttlMs < least.toMillis() || ttlMs > most.toMillis()) {
             throw invalid("ttl_ms", String.valueOf(ttlMs), least.toMillis() + " to " + most.toMillis());
@@ -91,14 +95,14 @@ public final class AccountRules {
             throw invalid("grant.actions", grant.getActionsValueList().toString(), "READ, WRITE or MANAGE");
         }
         if (grant.getActionsCount() > 3) {
-            throw invalid("grant.actions", grant.getActionsCount() + " actions", "each once");
+            throw invalid("grant.actions", grant.getActionsCount() + " actions", "each action at most once");
         }
         if (!grant.getNamespace().isEmpty()
                 && !NAMESPACE.matcher(grant.getNamespace()).matches()) {
             throw invalid(
                     "grant.namespace",
                     PrintableText.of(grant.getNamespace()),
-                    "a name of a-z, 0-9 and '-', the beginning of names followed by *, or * alone");
+                    "a name of a-z, 0-9 and '-', a prefix followed by *, or * alone");
         }
         if (grant.hasNames()) {
             names(grant.getNames());
@@ -116,7 +120,7 @@ public final class AccountRules {
                                 names.getSpan().getStart().size(),
                                 names.getSpan().getEnd().size());
                     case KIND_NOT_SET ->
-                        throw invalid("grant.names", "empty", "a name, a prefix or a span, or none set");
+                        throw invalid("grant.names", "empty", "a name, a prefix or a span; omit the field to match all names");
                 };
         if (longest > Limits.KEY_BYTES) {
             throw new StoreException(
@@ -138,38 +142,38 @@ public final class AccountRules {
         }
     }
 
-    /** There is no such user. */
+    /** Returns a {@code USER_NOT_FOUND} error. */
     public static StoreException noUser(String name) {
         return new StoreException(
-                ErrorCode.USER_NOT_FOUND, "user: " + PrintableText.of(name) + " (expected: one that exists)");
+                ErrorCode.USER_NOT_FOUND, "user: " + PrintableText.of(name) + " not found (expected: an existing user)");
     }
 
-    /** There is no such role. */
+    /** Returns a {@code ROLE_NOT_FOUND} error. */
     public static StoreException noRole(String name) {
         return new StoreException(
                 ErrorCode.ROLE_NOT_FOUND,
-                "role: " + PrintableText.of(name) + " (expected: one that exists, or one of "
+                "role: " + PrintableText.of(name) + " not found (expected: an existing role, or one of "
                         + String.join(", ", BuiltInRoles.all().keySet()) + ")");
     }
 
-    /** There is such a role. */
+    /** Returns a {@code ROLE_EXISTS} error. */
     public static StoreException roleExists(String name) {
         return new StoreException(
-                ErrorCode.ROLE_EXISTS, "role: " + PrintableText.of(name) + " exists (expected: another name)");
+                ErrorCode.ROLE_EXISTS, "role: " + PrintableText.of(name) + " already exists (expected: another name)");
     }
 
-    /** There is no such token. */
+    /** Returns a {@code TOKEN_NOT_FOUND} error. */
     public static StoreException noToken(String name) {
         return new StoreException(
-                ErrorCode.TOKEN_NOT_FOUND, "token: " + PrintableText.of(name) + " (expected: one that exists)");
+                ErrorCode.TOKEN_NOT_FOUND, "token: " + PrintableText.of(name) + " not found (expected: an existing token)");
     }
 
-    /** A field does not hold what it should. */
+    /** Returns an {@code INVALID_ARGUMENT} error for a field. */
     public static StoreException invalid(String field, String value, String expected) {
         return new StoreException(ErrorCode.INVALID_ARGUMENT, field + ": " + value + " (expected: " + expected + ")");
     }
 
-    /** The roles in order, each once. */
+    /** Sorts roles and removes duplicates. */
     static List<String> ordered(java.util.Collection<String> roles) {
         return List.copyOf(new java.util.TreeSet<>(roles));
     }

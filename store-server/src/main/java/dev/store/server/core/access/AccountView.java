@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Users, roles and tokens as they were at one moment. */
+/** A read-only view of users, roles and tokens at one revision. */
 public class AccountView {
     private static final Scope SCOPE = Scope.records(ScopedKey.DEFAULT_NAMESPACE);
 
@@ -28,27 +28,30 @@ public class AccountView {
         this.view = view;
     }
 
-    /** The revision that it shows. */
+    /** The revision of the view. */
     public long revision() {
         return view.revision();
     }
 
-    /** All users, in order of name. */
+    /** All users, sorted by name. */
     public List<Stored<AccessUserRecord>> users() {
         return all(RecordKind.USER, AccessUserRecord.parser());
     }
 
-    /** All roles that were made, in order of name. */
+    /** All roles except the built-in ones, sorted by name. */
     public List<Stored<AccessRoleRecord>> roles() {
         return all(RecordKind.ROLE, AccessRoleRecord.parser());
     }
 
-    /** All tokens of services, in order of name. */
+    /** All service tokens, sorted by name. */
     public List<Stored<AccessTokenRecord>> tokens() {
         return all(RecordKind.TOKEN, AccessTokenRecord.parser());
     }
 
-    /** Revision at which one of them was changed last, or the mode; 0 if there are none. Deletions leave no mark. */
+    /**
+     * The revision of the latest change to a user, role, token or the mode; 0 if there is none. Deletions are not
+     * reflected.
+     */
     public long changedAt() {
         long last = 0;
         for (RecordKind kind : List.of(RecordKind.USER, RecordKind.ROLE, RecordKind.TOKEN, RecordKind.ACCESS_MODE)) {
@@ -71,7 +74,7 @@ public class AccountView {
         return one(RecordKind.ROLE, name, AccessRoleRecord.parser());
     }
 
-    /** The token of a service; null if there is none. */
+    /** A service token; null if there is none. */
     public @Nullable Stored<AccessTokenRecord> token(String name) {
         return one(RecordKind.TOKEN, name, AccessTokenRecord.parser());
     }
@@ -83,7 +86,7 @@ public class AccountView {
                 : Stored.of("", found, AccessModeRecord.parser()).content();
     }
 
-    /** Logins of a user, by the ends of their keys. */
+    /** The logins of a user, in key order. */
     List<Stored<AccessLoginRecord>> logins(String user) {
         return scan(RecordKey.of(RecordKind.LOGIN, user), AccessLoginRecord.parser());
     }

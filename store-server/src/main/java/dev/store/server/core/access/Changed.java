@@ -5,16 +5,16 @@ import dev.store.api.v1.KeyValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of changes.
+ * The result of a write of users, roles or tokens.
  *
- * @param revision from which on they hold
- * @param shown the record that was to be shown; null if there is none
+ * @param revision the revision at which the write took effect
+ * @param shown the record requested with {@link AccountDraft#show}; null if there is none
  */
 public record Changed(long revision, @Nullable KeyValue shown) {
-    /** The record that was to be shown. */
+    /** Parses the requested record, which must exist. */
     public <T> Stored<T> shown(Parser<T> parser) {
         if (shown == null) {
-            throw new IllegalStateException("no record is shown");
+            throw new IllegalStateException("the result contains no record");
         }
         return Stored.of(shown, parser);
     }

@@ -12,9 +12,10 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Chooses the logins of a user that make room for a new one. A job that logs in for each command and never logs out reaches a limit
- * within seconds. Logins are therefore counted by origin (interface and address): the job evicts its own abandoned logins, and not those
- * of a person elsewhere, of a busy client beside it, or of a fleet of clients on other hosts.
+ * Chooses which logins of a user to evict to make room for a new one. A job that logs in for each command and never
+ * logs out reaches a limit within seconds. Logins are therefore counted by origin (interface and address): the job
+ * evicts its own abandoned logins, and not those of a person elsewhere, of a busy client beside it, or of a fleet of
+ * clients on other hosts.
  */
 final class LoginEviction {
     /** Keeps the transaction of a login small. Later logins delete the rest. */
@@ -32,9 +33,9 @@ final class LoginEviction {
     }
 
     /**
-     * The ids of expired logins, and of the live login that must go if a limit is reached.
+     * The ids of expired logins, and of the live login to evict if a limit is reached.
      *
-     * @param origin of the new login
+     * @param origin the origin of the new login
      * @param lastUsedMs when a login was last used, by its id; 0 if that is not known
      */
     static List<Long> choose(

@@ -18,7 +18,7 @@ final class LoginPace {
     private static final long FIRST_MS = 250;
     private static final long LONGEST_MS = 8_000;
 
-    /** Then what was wrong before is forgotten. */
+    /** The failure count resets after this time. */
     private static final long MEMORY_NANOS = Duration.ofMinutes(10).toNanos();
 
     private final LongSupplier nanos;
@@ -36,10 +36,10 @@ final class LoginPace {
     private record Who(String user, String address) {}
 
     /**
-     * What somebody has tried.
+     * The failed attempts for one user and address.
      *
-     * @param wrong passwords in a row
-     * @param atNanos when the last one was
+     * @param wrong the number of consecutive wrong passwords
+     * @param atNanos the time of the last attempt
      */
     private record Tries(int wrong, long atNanos) {
         long waitNanos() {
@@ -56,8 +56,8 @@ final class LoginPace {
     }
 
     /**
-     * Somebody tries a password, which counts as wrong until it is known to be right: else many could be tried at the same time.
-     * Fails with {@code LOGIN_SLOWED} if that is too early.
+     * Starts a password attempt, or fails with {@code LOGIN_SLOWED} if the backoff has not elapsed. The attempt
+     * restarts the backoff before its result is known; otherwise many passwords could be tried in parallel.
      */
     void begin(String user, String address) {
         long now = nanos.getAsLong();
@@ -72,7 +72,7 @@ final class LoginPace {
                 long ms = Duration.ofNanos(wait).toMillis() + 1;
                 throw new StoreException(
                         ErrorCode.LOGIN_SLOWED,
-                        "too many wrong passwords in a row (expected: the next try in " + ms + " ms)",
+                        "too many wrong passwords in a row (expected: try again in " + ms + " ms)",
                         Map.of("retry_after_ms", Long.toString(ms)),
                         null);
             }

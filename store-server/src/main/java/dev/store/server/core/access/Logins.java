@@ -17,12 +17,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Exchanges passwords for tokens that expire. */
+/** Handles logins, logouts and password changes. A login exchanges a password for a token that expires. */
 public final class Logins {
-    /** How long a login lives whose caller does not say. */
+    /** The lifetime of a login if the caller requests none. */
     public static final Duration DEFAULT_LIFE = Duration.ofHours(12);
 
-    /** Nobody needs a right to log in, so the member writes it down. */
+    /** Logging in needs no permission, so the member writes the login record as a system job. */
     static final Caller JOB = Caller.job("login");
 
     private final Accounts accounts;
@@ -30,12 +30,12 @@ public final class Logins {
     private final LoginPace pace = new LoginPace(System::nanoTime);
 
     /**
-     * A token, shown once.
+     * A new login token. It is returned only once.
      *
-     * @param revision from which on it counts
+     * @param revision the revision from which it is valid
      */
     public record Login(long revision, String token, long expiresAtMs) {
-        /** The text is not shown to who prints this. */
+        /** Omits the token, so that it cannot be logged. */
         @Override
         public String toString() {
             return "Login[" + expiresAtMs + "]";
@@ -50,8 +50,8 @@ public final class Logins {
     /**
      * Logs a user in.
      *
-     * @param caller who wants to be known as that user
-     * @param life how long the token is to live; zero means {@link #DEFAULT_LIFE}
+     * @param caller the caller that wants to authenticate as this user
+     * @param life the lifetime of the token; zero means {@link #DEFAULT_LIFE}
      */
     public CompletableFuture<Login> login(Caller caller, String user, String password, Duration life) {
         try {
@@ -62,9 +62,9 @@ public final class Logins {
     }
 
     /**
-     * Gives a user who knows the present password another one, and ends all its logins.
+     * Verifies a user's current password, replaces it, and revokes all of the user's logins.
      *
-     * @param caller who says to be that user
+     * @param caller the caller that claims to be this user
      */
     public CompletableFuture<Changed> changePassword(Caller caller, String user, String password, String next) {
         String acceptable = AccountRules.password(next);
@@ -87,10 +87,10 @@ public final class Logins {
         return proved(caller.address(), user, password).thenCompose(stored -> record(user, stored, lifeMs, origin));
     }
 
-    /** Gives the hash of the password, if it is the right one. */
+    /** Verifies a password and returns its stored hash. Fails if the password is wrong. */
     CompletableFuture<String> proved(String address, String user, String password) {
         if (user.length() > Limits.USER_NAME_CHARACTERS || password.length() > Limits.PASSWORD_BYTES_MAX) {
-            // Nobody has them; and what is remembered of who tries must be small.
+            // No user or password is this long, and the throttle must not store large names.
             throw wrong();
         }
         pace.begin(user, address);
@@ -107,7 +107,7 @@ public final class Logins {
                 })));
     }
 
-    /** Ends the login that a caller has proved itself with; nothing happens if it came by something else. */
+    /** Revokes the login that the caller authenticated with. Does nothing for other kinds of credential. */
     public CompletableFuture<Changed> logout(Caller caller) {
         return accounts.change(JOB, draft -> {
             if (caller.credential() != 0 && draft.user(caller.principal()) != null) {
@@ -141,7 +141,7 @@ public final class Logins {
         if (evicted.isEmpty() && credentials.size() >= Limits.LOGINS + Limits.TOKENS) {
             throw new StoreException(
                     ErrorCode.OVERLOADED,
-                    "logins: " + Limits.LOGINS + " live (expected: fewer; log out, or wait until some expire)");
+                    "logins: " + Limits.LOGINS + " active (expected: fewer; log out, or wait until some expire)");
         }
         evicted.forEach(id -> draft.delete(key(user, id)));
     }
@@ -163,6 +163,6 @@ public final class Logins {
 
     private static StoreException wrong() {
         return new StoreException(
-                ErrorCode.UNAUTHENTICATED, "user or password: wrong (expected: a user with a password, and that one)");
+                ErrorCode.UNAUTHENTICATED, "wrong user or password (expected: an existing user that has a password, and that password)");
     }
 }

@@ -12,10 +12,10 @@ import org.bouncycastle.crypto.generators.Argon2BytesGenerator;
 import org.bouncycastle.crypto.params.Argon2Parameters;
 
 /**
- * The hash of a password by Argon2id, with its salt and what it cost: {@code $argon2id$v=19$m=KIB,t=PASSES,p=1$SALT$HASH}.
+ * An Argon2id password hash with its salt and cost parameters: {@code $argon2id$v=19$m=KIB,t=PASSES,p=1$SALT$HASH}.
  *
- * <p>OWASP names several pairs of memory and passes that protect alike. This is the one with the least memory, which comes out of
- * the heap.
+ * <p>OWASP recommends several equally strong combinations of memory and passes. This one needs the least memory, which
+ * is allocated on the heap.
  */
 final class PasswordHash {
     private static final int MEMORY_KIB = 7_168;
@@ -40,14 +40,14 @@ final class PasswordHash {
         this.hash = hash;
     }
 
-    /** Takes long, and some megabytes. */
+    /** Hashes a password. This is slow and allocates several megabytes. */
     static PasswordHash of(String password) {
         byte[] salt = new byte[SALT_BYTES];
         RANDOM.nextBytes(salt);
         return new PasswordHash(MEMORY_KIB, PASSES, salt, hash(password, MEMORY_KIB, PASSES, salt));
     }
 
-    /** One that no password has, whose check takes as long as another one's. */
+    /** A dummy hash that matches no password, but takes as long to verify as a real one. */
     static PasswordHash ofNobody() {
         return new PasswordHash(MEMORY_KIB, PASSES, new byte[SALT_BYTES], new byte[HASH_BYTES]);
     }
@@ -56,7 +56,7 @@ final class PasswordHash {
         Matcher form = FORM.matcher(text);
         if (!form.matches()) {
             throw new StoreException(
-                    ErrorCode.INTERNAL, "the hash of a password is not readable (expected: one by Argon2id)");
+                    ErrorCode.INTERNAL, "a stored password hash cannot be parsed (expected: an Argon2id hash)");
         }
         Base64.Decoder base64 = Base64.getDecoder();
         return new PasswordHash(
@@ -66,12 +66,12 @@ final class PasswordHash {
                 base64.decode(form.group(4)));
     }
 
-    /** Takes long, and some megabytes. */
+    /** Verifies a password. This is slow and allocates several megabytes. */
     boolean isOf(String password) {
         return MessageDigest.isEqual(hash, hash(password, memoryKib, passes, salt));
     }
 
-    /** The form in which it is stored. */
+    /** The stored form of the hash. */
     String text() {
         Base64.Encoder base64 = Base64.getEncoder().withoutPadding();
         return "$argon2id$v=19$m=" + memoryKib + ",t=" + passes + ",p=1$" + base64.encodeToString(salt) + "$"

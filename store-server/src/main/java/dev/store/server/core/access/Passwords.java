@@ -21,7 +21,7 @@ public final class Passwords {
     private static final int AT_ONCE =
             Math.min(2, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
 
-    /** They are through within some seconds. */
+    /** A full queue drains within a few seconds. */
     private static final int QUEUE = 100;
 
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
@@ -34,7 +34,10 @@ public final class Passwords {
 
     private final RecentPasswords recent = new RecentPasswords();
 
-    /** The checks that are queued or running. A fleet that starts at once would otherwise overflow the queue with equal ones. */
+    /**
+     * The checks that are queued or running. Without this deduplication, a fleet that starts at once would overflow the
+     * queue with identical checks.
+     */
     private final Map<Attempt, CompletableFuture<Boolean>> inFlight = new ConcurrentHashMap<>();
 
     /** Includes the user, so that sharing a check does not reveal which users have no password hash. */
@@ -44,7 +47,7 @@ public final class Passwords {
         threads.allowCoreThreadTimeOut(true);
     }
 
-    /** The form in which a password is stored. */
+    /** Hashes a password into its stored form. */
     public CompletableFuture<String> hash(String password) {
         return submit(() -> PasswordHash.of(password).text());
     }
@@ -80,7 +83,7 @@ public final class Passwords {
             return CompletableFuture.supplyAsync(work, threads);
         } catch (RejectedExecutionException e) {
             throw new StoreException(
-                    ErrorCode.OVERLOADED, "passwords to be checked: " + QUEUE + " wait (expected: fewer; try again)");
+                    ErrorCode.OVERLOADED, "queued password checks: " + QUEUE + " (expected: fewer; try again)");
         }
     }
 }

@@ -19,7 +19,7 @@ final class RecentPasswords {
 
     private final SecretKeySpec key;
 
-    /** By the slow hash, which changes with the password. Guarded by itself. */
+    /** Keyed by the stored Argon2id hash, which changes with the password. Guarded by itself. */
     private final Map<String, byte[]> known = new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
 
@@ -56,7 +56,7 @@ final class RecentPasswords {
             mac.init(key);
             return mac.doFinal(password.getBytes(StandardCharsets.UTF_8));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("each JDK has " + MAC, e);
+            throw new IllegalStateException("every JDK must support " + MAC, e);
         }
     }
 }

@@ -14,11 +14,11 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * A role as it is to be.
+ * Creates or updates a role.
  *
- * @param name whose
- * @param create whether there must be none of that name; else there must be one
- * @param grants makes the new grants of those that it has
+ * @param name the name of the role
+ * @param create true if the role must not exist yet; false if it must exist
+ * @param grants computes the new grants from the current ones
  */
 public record RoleChange(String name, boolean create, UnaryOperator<List<Grant>> grants)
         implements Consumer<AccountDraft> {
@@ -30,14 +30,14 @@ public record RoleChange(String name, boolean create, UnaryOperator<List<Grant>>
         }
     }
 
-    /** Adds some grants and takes others away, each exactly as it was given. */
+    /** A change that adds and removes grants. A grant to remove must equal an existing grant exactly. */
     public static RoleChange of(String name, boolean create, List<Grant> add, List<Grant> remove) {
         return new RoleChange(name, create, before -> {
             List<Grant> after = new ArrayList<>(before);
             for (Grant grant : remove) {
                 if (!after.remove(grant)) {
                     throw AccountRules.invalid(
-                            "remove_grants", "one that the role does not have", "grants exactly as they were given");
+                            "remove_grants", "a grant that the role does not have", "grants exactly as they were added");
                 }
             }
             for (Grant grant : add) {

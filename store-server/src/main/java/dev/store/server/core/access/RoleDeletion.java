@@ -36,7 +36,7 @@ public final class RoleDeletion {
                 .thenCompose(changed -> changed.shown() == null ? CompletableFuture.completedFuture(changed) : run());
     }
 
-    /** Shows the role if it is still there afterwards. */
+    /** Plans one transaction. Its result includes the role if the role still exists afterwards. */
     private void step(AccountDraft draft) {
         if (draft.role(role) == null) {
             throw AccountRules.noRole(role);

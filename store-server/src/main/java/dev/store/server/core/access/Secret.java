@@ -10,12 +10,12 @@ public final class Secret {
 
     private Secret() {}
 
-    /** The token of a login. */
+    /** Generates a login token. */
     static String ofLogin() {
         return of("sto_");
     }
 
-    /** The token of a service. */
+    /** Generates a service token. */
     public static String ofService() {
         return of("stt_");
     }

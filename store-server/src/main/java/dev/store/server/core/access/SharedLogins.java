@@ -93,7 +93,10 @@ public final class SharedLogins {
         return !known.login.isCompletedExceptionally() && exists(known.login.join());
     }
 
-    /** A login that this member has yet to apply cannot have been seen to end. */
+    /**
+     * A login that this member has not applied yet counts as existing: this member cannot have applied its deletion
+     * either.
+     */
     private boolean exists(Logins.Login login) {
         return replica.info().revision() < login.revision()
                 || replica.access().credentials().find(Gate.hash(login.token())) != null;

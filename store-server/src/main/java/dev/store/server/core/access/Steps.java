@@ -7,7 +7,7 @@ import java.util.function.Function;
 final class Steps {
     private final Context call = Context.current();
 
-    /** The step, as a part of the call. */
+    /** Wraps a step so that it runs in the call's context. */
     <A, B> Function<A, B> then(Function<A, B> step) {
         return input -> {
             Context before = call.attach();

@@ -7,20 +7,20 @@ import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKey;
 
 /**
- * A user, role or token as it is stored.
+ * A stored user, role or token.
  *
  * @param name its name
- * @param content what its record holds
- * @param createdAtMs ms since 1970
- * @param modifiedAtMs ms since 1970
- * @param <T> kind of record
+ * @param content the parsed record
+ * @param createdAtMs milliseconds since the epoch
+ * @param modifiedAtMs milliseconds since the epoch
+ * @param <T> the type of the record
  */
 public record Stored<T>(String name, T content, long createdAtMs, long modifiedAtMs) {
     static <T> Stored<T> of(String name, KeyRecord found, Parser<T> parser) {
         try {
             return new Stored<>(name, parser.parseFrom(found.value()), found.createdAtMs(), found.modifiedAtMs());
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("record of users and rights: not readable", e);
+            throw new IllegalStateException("an access control record cannot be parsed", e);
         }
     }
 

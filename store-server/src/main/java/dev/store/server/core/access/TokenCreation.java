@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A token for a service.
+ * Creates a service token.
  *
- * @param name what it is for
- * @param roles what it may do
- * @param expiresAtMs in ms since 1970; 0 for never
- * @param secret its text, of which only the hash is stored
+ * @param name the name of the token
+ * @param roles the roles that it has
+ * @param expiresAtMs milliseconds since the epoch; 0 if it never expires
+ * @param secret the token itself; only its hash is stored
  */
 public record TokenCreation(String name, List<String> roles, long expiresAtMs, String secret)
         implements Consumer<AccountDraft> {
@@ -36,7 +36,7 @@ public record TokenCreation(String name, List<String> roles, long expiresAtMs, S
             throw new StoreException(
                     ErrorCode.TOKEN_EXISTS,
                     "token: " + PrintableText.of(name)
-                            + " exists (expected: another name, or this one revoked before)");
+                            + " already exists (expected: another name; or revoke the existing token first)");
         }
         AccountRules.demandFew("tokens", draft.tokens().size() + 1, Limits.TOKENS);
         roles.forEach(role -> AccountRules.demandRole(draft, role));
@@ -52,7 +52,7 @@ public record TokenCreation(String name, List<String> roles, long expiresAtMs, S
         draft.show(RecordKind.TOKEN, name);
     }
 
-    /** When a token expires that is made now; a life of 0 is for ever. */
+    /** The expiry time of a token that is created now. A TTL of 0 gives 0, which means never. */
     public static long expiry(long ttlMs) {
         return ttlMs == 0
                 ? 0
@@ -71,7 +71,7 @@ public record TokenCreation(String name, List<String> roles, long expiresAtMs, S
         };
     }
 
-    /** The text is not shown to who prints this. */
+    /** Omits the secret, so that it cannot be logged. */
     @Override
     public String toString() {
         return "TokenCreation[" + name + "]";

@@ -12,13 +12,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user as it is to be.
+ * Creates or updates a user.
  *
- * @param name whose
- * @param create whether there must be none of that name; else there must be one
- * @param passwordHash as {@link Passwords#hash} makes it; empty for none; null leaves it as it is
- * @param addRoles roles that it is given
- * @param removeRoles roles that are taken away
+ * @param name the name of the user
+ * @param create true if the user must not exist yet; false if it must exist
+ * @param passwordHash a result of {@link Passwords#hash}; empty removes the password; null leaves it unchanged
+ * @param addRoles the roles to assign
+ * @param removeRoles the roles to unassign
  */
 public record UserChange(
         String name, boolean create, @Nullable String passwordHash, List<String> addRoles, List<String> removeRoles)
@@ -35,7 +35,7 @@ public record UserChange(
         Stored<AccessUserRecord> found = draft.user(name);
         if (create && found != null) {
             throw new StoreException(
-                    ErrorCode.USER_EXISTS, "user: " + PrintableText.of(name) + " exists (expected: another name)");
+                    ErrorCode.USER_EXISTS, "user: " + PrintableText.of(name) + " already exists (expected: another name)");
         }
         if (!create && found == null) {
             throw AccountRules.noUser(name);

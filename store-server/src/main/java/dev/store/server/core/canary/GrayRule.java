@@ -16,7 +16,7 @@ public final class GrayRule {
     private final int percent;
     private final String salt;
 
-    /** The rule of a gray release of an entry, {@code GROUP/NAME}; it was checked. */
+    /** Compiles an already validated rule for an entry, named {@code GROUP/NAME}. */
     public GrayRule(String namespace, String entry, ConfigGrayRule rule) {
         instances = new HashSet<>(rule.getInstancesList());
         labels = Map.copyOf(rule.getLabelsMap());
@@ -26,7 +26,7 @@ public final class GrayRule {
         salt = namespace + "/" + entry + "/";
     }
 
-    /** Whether an instance gets the gray version. */
+    /** Whether an instance gets the canary version. */
     public boolean chooses(Instance instance) {
         return (instances.isEmpty() || instances.contains(instance.id()))
                 && labels.entrySet().stream().allMatch(wanted -> wanted.getValue()
@@ -44,8 +44,8 @@ public final class GrayRule {
     }
 
     /**
-     * 0 to 99, the same for the same text for ever, also in later versions of this program: a hash that changed would move
-     * running instances between versions. FNV-1a of 64 bits, mixed as MurmurHash3 ends.
+     * Hashes a string to a bucket from 0 to 99, with 64-bit FNV-1a and the MurmurHash3 finalizer. The result must never
+     * change in a later release, because that would move running instances between versions.
      */
     static int bucket(String text) {
         long hash = 0xcbf29ce484222325L;

@@ -8,18 +8,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance for which a version is chosen.
+ * A client instance, as canary rules see it.
  *
- * @param id its id, empty if it has none
- * @param address its IP address, null if not known
+ * @param id its id; empty if it has none
+ * @param address its IP address; null if unknown
  * @param labels its labels
  */
-@SuppressWarnings("ArrayRecordComponent") // Compared nowhere, never handed out.
+@SuppressWarnings("ArrayRecordComponent") // Never compared, and the array is never exposed.
 public record Instance(String id, byte @Nullable [] address, Map<String, String> labels) {
-    /** An instance that nothing is known of: no gray release chooses it. */
+    /** An instance about which nothing is known. No canary rule selects it. */
     public static final Instance NOBODY = new Instance("", null, Map.of());
 
-    /** From what it says about itself, and where its connection comes from. */
+    /** Builds an instance from the client's description of itself. The address defaults to the connection's. */
     public static Instance of(ConfigInstance said, String connectionAddress) {
         String literal = said.getAddress().isEmpty() ? connectionAddress : said.getAddress();
         return new Instance(
@@ -28,7 +28,7 @@ public record Instance(String id, byte @Nullable [] address, Map<String, String>
                 Map.copyOf(said.getLabelsMap()));
     }
 
-    /** The same for who follows traffic policies; fails if it says too much. */
+    /** Like {@link #of}, for a subscriber of traffic policies. Fails if the description is too large. */
     public static Instance calling(ConfigInstance said, String connectionAddress) {
         if (said.getSerializedSize() > Limits.TRAFFIC_CALLER_BYTES) {
             throw new StoreException(

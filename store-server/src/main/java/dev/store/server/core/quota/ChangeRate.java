@@ -13,10 +13,10 @@ final class ChangeRate {
     }
 
     /**
-     * Takes one.
+     * Acquires a permit for one write.
      *
-     * @param most how many there may be in a second; 0 for any number
-     * @return 0 if there was one; else how long it takes until there is, in ms
+     * @param most the limit per second; 0 for unlimited
+     * @return 0 on success; otherwise the milliseconds until the next window
      */
     synchronized long take(long most, long nowNanos) {
         moveOn(nowNanos);
@@ -27,7 +27,7 @@ final class ChangeRate {
         return 0;
     }
 
-    /** How many there were in the last whole second. */
+    /** The number of writes in the last complete window. */
     synchronized long lastSecond(long nowNanos) {
         moveOn(nowNanos);
         return takenBefore;

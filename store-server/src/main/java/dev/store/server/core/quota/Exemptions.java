@@ -19,8 +19,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes of records that a quota must not block, because a team needs them to free space or to keep traffic away from a failing
- * instance. Each depends on something that the quota has already admitted, so none lets a namespace grow without bound.
+ * Identifies the record writes that a quota must not block, because a team needs them to free space or to keep traffic
+ * away from a failing instance. Each depends on something that the quota has already admitted, so none lets a namespace
+ * grow without bound.
  */
 final class Exemptions {
     /** Enough for the reason that Consul's maintenance mode stores. */
@@ -28,7 +29,10 @@ final class Exemptions {
 
     private Exemptions() {}
 
-    /** Whether a put is none of the tenant's writes: access control, quotas, and records that only note the revision of a deletion. */
+    /**
+     * Whether a put is bookkeeping that does not count as a tenant's write: access control, quotas, and records that
+     * only store the revision of a deletion.
+     */
     static boolean isBookkeeping(Put put) {
         return put.getKeepValue()
                 || switch (kind(put)) {
@@ -55,7 +59,7 @@ final class Exemptions {
     }
 
     /**
-     * Whether a put passes although the namespace has no room for it.
+     * Whether a put is allowed even if the namespace is over quota.
      *
      * @param present the record that it replaces; null if there is none
      */

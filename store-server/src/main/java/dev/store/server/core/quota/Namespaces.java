@@ -7,7 +7,7 @@ import dev.store.raft.keyspace.ScopedKey;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds the namespaces that hold something, and what belongs to them. */
+/** Lists the namespaces that contain data, and gives their key ranges. */
 final class Namespaces {
     private static final ByteString END = ByteString.copyFrom(new byte[] {(byte) 0xff});
 
@@ -19,7 +19,7 @@ final class Namespaces {
         return KeyRange.prefix(keys.substring(0, keys.size() - 1));
     }
 
-    /** All namespaces in order, by one look for each. */
+    /** All namespaces in sorted order, with one seek for each. */
     static List<String> all(KeyspaceView view) {
         List<String> found = new ArrayList<>();
         KeyRange rest = new KeyRange(ByteString.EMPTY, END);

@@ -25,7 +25,7 @@ public final class QuotaView implements RecordView {
     private Map<String, Quota> all = new TreeMap<>();
     private @Nullable Quotas told;
 
-    /** Has all limits enforced from now on. */
+    /** Passes the current quotas, and every later change, to the enforcer. */
     public synchronized void tell(Quotas quotas) {
         told = quotas;
         quotas.limit(Map.copyOf(all));
@@ -77,7 +77,7 @@ public final class QuotaView implements RecordView {
         try {
             all.put(name(key), QuotaRecord.parseFrom(record.value()).getQuota());
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("limits of namespace " + name(key) + " cannot be read", e);
+            throw new IllegalStateException("the quota of namespace " + name(key) + " cannot be parsed", e);
         }
     }
 

@@ -44,13 +44,13 @@ public final class Quotas implements AppliedListener {
     private final Executor background;
     private final LongSupplier nanoClock;
 
-    /** Those with limits; replaced, never changed. */
+    /** The namespaces that have a quota. Copy-on-write. */
     private volatile Map<String, Tenant> tenants = Map.of();
 
     /**
-     * Makes one that knows of no limits.
+     * Creates an enforcer without any quotas.
      *
-     * @param background counts what a namespace has when it is given limits
+     * @param background computes the usage of a namespace when it gets a quota
      */
     public Quotas(Replica replica, Reads reads, Executor background, LongSupplier nanoClock) {
         this.replica = replica;
@@ -59,7 +59,7 @@ public final class Quotas implements AppliedListener {
         this.nanoClock = nanoClock;
     }
 
-    /** Takes over all limits that there are. */
+    /** Replaces all quotas. */
     synchronized void limit(Map<String, Quota> quotas) {
         Map<String, Tenant> before = tenants;
         Map<String, Tenant> after = new TreeMap<>();
@@ -74,7 +74,7 @@ public final class Quotas implements AppliedListener {
             after.put(namespace, known);
         });
         tenants = after;
-        // From now on changes are told to them, so that none is missed while they are counted.
+        // The new tenants already receive changes, so none is missed while their usage is counted.
         added.forEach(this::count);
     }
 
@@ -82,19 +82,25 @@ public final class Quotas implements AppliedListener {
         return tenants.values();
     }
 
-    /** Counts a watch of a namespace; returns what takes it off again. Fails if there are too many. */
+    /**
+     * Counts a watch against a namespace's quota, and returns the action that releases it. Fails if the quota is
+     * exceeded.
+     */
     public Runnable watch(String namespace) {
         Tenant tenant = tenants.get(namespace);
         return tenant == null ? () -> {} : tenant.watch();
     }
 
-    /** Counts the current gRPC call as a watch of a namespace until the call ends. Fails if there are too many. */
+    /** Counts the current gRPC call as a watch of a namespace until the call closes. Fails if the quota is exceeded. */
     public void countCallAsWatch(String namespace) {
         Runnable release = watch(namespace);
         Context.current().addListener(ended -> release.run(), Runnable::run);
     }
 
-    /** The check of a command before it is proposed, see {@link Replica#guard}; null if it passes. */
+    /**
+     * Checks a command before it is proposed; see {@link Replica#guard}. Returns null if the command is allowed
+     * immediately.
+     */
     public @Nullable CompletableFuture<Void> check(Command command) {
         Map<String, Tenant> limited = tenants;
         if (limited.isEmpty() || command.getPrincipal().startsWith(AccessTable.SYSTEM_PREFIX)) {
@@ -123,16 +129,15 @@ public final class Quotas implements AppliedListener {
         if (tenant.hasRoom(growth.atMost())) {
             return null;
         }
-        // What the command replaces or deletes may make up for what it adds. The read must outlive a caller that has
-        // gone, because
-        // commands also clean up after such callers.
+        // The keys that the command replaces or deletes may offset those that it adds. The read must outlive a
+        // disconnected caller, because some commands clean up after such callers.
         return reads.open(LOCAL)
                 .thenCompose(view ->
                         reads.pool().submit(() -> growth.net(view)).whenComplete((net, failure) -> view.close()))
                 .thenAccept(tenant::demandRoom);
     }
 
-    /** How many leases namespaces have; those without any are not named. */
+    /** The number of leases per namespace. Namespaces without leases are omitted. */
     Map<String, Long> leases() {
         return replica.leases().stream().collect(Collectors.groupingBy(LeaseState::namespace, Collectors.counting()));
     }
@@ -152,14 +157,14 @@ public final class Quotas implements AppliedListener {
         for (RevisionEvents revision : revisions) {
             Tenant tenant = null;
             for (KeyEvent event : revision.events()) {
-                // A transaction stays inside one namespace, but what ends with time may lie in several.
+                // A transaction stays within one namespace, but one expiry can delete keys in several.
                 tenant = limited.get(ScopedKey.namespace(event.scopedKey()));
                 if (tenant != null) {
                     tenant.changed(event);
                 }
             }
             if (tenant != null && !revision.isWhole()) {
-                // It does not say how large was what it replaced.
+                // An incomplete revision lacks the sizes of the values that it replaced, so count again.
                 count(tenant);
             }
         }
@@ -176,8 +181,8 @@ public final class Quotas implements AppliedListener {
             try (KeyspaceView view = replica.view()) {
                 tenant.counted(Size.of(tenant.namespace(), view), view.revision());
             } catch (StoreException e) {
-                // Without a state, or between two; what is installed next is counted again.
-                LOG.debug("namespace {} is not counted: {}", tenant.namespace(), e.toString());
+                // The keyspace is missing or being replaced. Installing the next snapshot triggers another count.
+                LOG.debug("could not count the usage of namespace {}: {}", tenant.namespace(), e.toString());
             }
         });
     }

@@ -7,15 +7,15 @@ import dev.store.raft.keyspace.ScopedKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much is stored, deletions and history aside.
+ * An amount of stored data, excluding tombstones and history.
  *
- * @param keys keys and records
- * @param bytes of keys and values
+ * @param keys the number of keys and records
+ * @param bytes the size of keys and values
  */
 record Size(long keys, long bytes) {
     static final Size NONE = new Size(0, 0);
 
-    /** What one key has; nothing if there is none. */
+    /** The usage of one key; zero if the key does not exist. */
     static Size of(ByteString scopedKey, @Nullable KeyRecord present) {
         return present == null
                 ? NONE
@@ -24,7 +24,7 @@ record Size(long keys, long bytes) {
                         ScopedKey.key(scopedKey).size() + (long) present.value().size());
     }
 
-    /** What a namespace has. */
+    /** The usage of a namespace, computed by a full scan. */
     static Size of(String namespace, KeyspaceView view) {
         long keys = 0;
         long bytes = 0;

@@ -19,13 +19,16 @@ final class Tenant {
     private final AtomicInteger watches = new AtomicInteger();
     private volatile Quota quota;
 
-    /** What was counted, with all changes since; null until then. Changed while this is locked. */
+    /**
+     * The result of the last count plus all changes since; null until a count completes. Written while holding this
+     * object's lock.
+     */
     private volatile @Nullable Size size;
 
-    /** Changes since the count began, which may be in it. Guarded by this. */
+    /** The changes since the running count began. The count may already include some of them. Guarded by this. */
     private List<Change> pending = new ArrayList<>();
 
-    /** What was announced up to this revision is in the count. Guarded by this. */
+    /** Changes up to this revision are included in the count. Guarded by this. */
     private long countedAt;
 
     private record Change(long revision, Size more, Size less) {}
@@ -49,7 +52,7 @@ final class Tenant {
         quota = other;
     }
 
-    /** What is stored; null while that is not known. */
+    /** The storage usage; null while it is being counted. */
     @Nullable
     Size size() {
         return size;
@@ -59,12 +62,12 @@ final class Tenant {
         return watches.get();
     }
 
-    /** Changes in the last second through this member. */
+    /** The number of writes through this member in the last second. */
     long changesPerSecond() {
         return rate.lastSecond(nanoClock.getAsLong());
     }
 
-    /** Takes a change over, on the apply thread. */
+    /** Applies a change to the usage. Runs on the apply thread. */
     synchronized void changed(KeyEvent event) {
         Size more = Size.of(event.scopedKey(), event.current());
         Size less = Size.of(event.scopedKey(), event.previous());
@@ -79,14 +82,14 @@ final class Tenant {
         }
     }
 
-    /** All is to be counted anew; what was known before does not count any more. */
+    /** Discards the usage before a new count. */
     synchronized void forget() {
         size = null;
         countedAt = 0;
         pending = new ArrayList<>();
     }
 
-    /** Takes over what there was at a revision. */
+    /** Sets the usage that was counted at a revision, and adds the changes after it. */
     synchronized void counted(Size all, long revision) {
         Size known = all;
         for (Change change : pending) {
@@ -95,26 +98,26 @@ final class Tenant {
             }
         }
         pending = new ArrayList<>();
-        // Readers are shown changes a moment before this is told of them.
+        // Changes become readable shortly before this listener receives them, so the count can be ahead of the events.
         countedAt = revision;
         size = known;
     }
 
-    /** Fails if there are too many changes a second. */
+    /** Counts a write, and fails if the write rate exceeds the quota. */
     void demandRate() {
         long most = quota.getChangesPerSecond();
         long retryAfterMs = rate.take(most, nanoClock.getAsLong());
         if (retryAfterMs > 0) {
             throw new StoreException(
                     ErrorCode.QUOTA_RATE,
-                    "changes a second of namespace \"" + namespace + "\": more than " + most
-                            + " (expected: at most that; again in " + retryAfterMs + " ms)",
+                    "writes per second in namespace \"" + namespace + "\": more than " + most
+                            + " (expected: a lower rate; try again in " + retryAfterMs + " ms)",
                     Map.of("retry_after_ms", String.valueOf(retryAfterMs)),
                     null);
         }
     }
 
-    /** Whether there is room for so much more, as far as that is known. */
+    /** Whether this much more fits into the quota. True while the usage is unknown. */
     boolean hasRoom(Size more) {
         Size known = size;
         return known == null
@@ -122,7 +125,7 @@ final class Tenant {
                         && isWithin(known.bytes() + more.bytes(), quota.getBytes()));
     }
 
-    /** Fails if there is no room for so much more; what needs no more of something passes. */
+    /** Fails if this much more exceeds the quota. A limit is checked only if the write adds to it. */
     void demandRoom(Size more) {
         Size known = size;
         if (known != null) {
@@ -135,7 +138,7 @@ final class Tenant {
         demand("leases", used, more, quota.getLeases());
     }
 
-    /** Counts one more watch; returns what takes it off again. */
+    /** Counts a watch, and returns the action that releases it. */
     Runnable watch() {
         int now = watches.incrementAndGet();
         try {
@@ -151,8 +154,8 @@ final class Tenant {
         if (more > 0 && !isWithin(used + more, most)) {
             throw new StoreException(
                     ErrorCode.QUOTA_EXCEEDED,
-                    what + " of namespace \"" + namespace + "\": " + used + " and " + more + " more (expected: at most "
-                            + most + "; delete some, or have the limit raised)",
+                    what + " of namespace \"" + namespace + "\": " + used + " used and " + more + " more requested (expected: at most "
+                            + most + "; delete some, or ask an administrator to raise the quota)",
                     Map.of("limit", String.valueOf(most), "used", String.valueOf(used)),
                     null);
         }

@@ -20,9 +20,9 @@ public final class Uses {
     }
 
     /**
-     * Namespaces in order of name; it may have to read all keys of those that are not counted.
+     * Lists namespaces, sorted by name. This scans all keys of each namespace whose usage is not tracked.
      *
-     * @param all also those without limits
+     * @param all whether to include namespaces without a quota
      * @param wanted selects namespaces by name
      */
     public List<NamespaceUse> list(KeyspaceView view, boolean all, Predicate<String> wanted) {

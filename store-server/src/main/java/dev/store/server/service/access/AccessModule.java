@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The access service, identity providers and access recovery of a node. */
+/** The server module for access control: the access service, identity providers and access recovery. */
 public final class AccessModule implements ServerModule {
     private static final Duration LOOK_AT_KEYS = Duration.ofSeconds(10);
 
@@ -35,7 +35,7 @@ public final class AccessModule implements ServerModule {
         Exposure open = new Exposure(core.settings(), () -> core.gate().table().mode());
         exposure = open;
         core.threads().every(LOOK_AT_MODE, "exposure", () -> {
-            // Before that the mode is not known.
+            // The access control mode is not known until the member is ready.
             if (core.replica().info().ready()) {
                 open.run();
             }
@@ -46,7 +46,7 @@ public final class AccessModule implements ServerModule {
         providers = external;
         core.gate().add(external);
         external.refreshKeys();
-        core.threads().every(LOOK_AT_KEYS, "keys of identity providers", external::refreshKeys);
+        core.threads().every(LOOK_AT_KEYS, "identity provider key refresh", external::refreshKeys);
         core.threads().every(LOOK_FOR_RECOVERY, "access recovery", new AccessRecovery(core));
         ports.grpc().add(new AccessService(core, new Who(core.gate(), core.headers()), refusals));
     }

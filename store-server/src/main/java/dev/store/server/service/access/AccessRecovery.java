@@ -31,7 +31,7 @@ final class AccessRecovery implements Runnable {
     private final Path directory;
     private final AtomicBoolean running = new AtomicBoolean();
 
-    /** Whether the failure of the present request has been logged. */
+    /** Whether the failure of the current request has been logged. */
     private volatile boolean warned;
 
     AccessRecovery(Core core) {
@@ -39,7 +39,7 @@ final class AccessRecovery implements Runnable {
         this.directory = core.settings().node().data();
     }
 
-    /** Looks for a request without blocking. A request that fails is tried again at the next call. */
+    /** Checks for a request file without blocking. A failed recovery is retried on the next call. */
     @Override
     public void run() {
         if (!running.compareAndSet(false, true)) {
@@ -88,7 +88,10 @@ final class AccessRecovery implements Runnable {
         core.gate().recordAct(JOB, AccessGrpc.getCreateTokenMethod().getFullMethodName(), act, revision);
     }
 
-    /** The request goes first, so that a directory in which the token cannot be written does not cause a write every second. */
+    /**
+     * Writes the token file. The request file is deleted first: otherwise a directory in which the token cannot be
+     * written would cause a new token every second.
+     */
     private void deliver(RecoveryToken token) {
         try {
             Files.deleteIfExists(directory.resolve(RecoveryFiles.REQUEST));

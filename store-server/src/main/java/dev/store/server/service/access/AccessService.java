@@ -184,9 +184,9 @@ final class AccessService implements BindableService {
 
     private CompletableFuture<ChangeUserResponse> changeUser(Caller caller, ChangeUserRequest request) {
         if (request.hasPassword() && request.getNoPassword()) {
-            throw AccountRules.invalid("no_password", "true", "false together with a password");
+            throw AccountRules.invalid("no_password", "true", "false when a password is set");
         }
-        // What else is wrong is told before a password is hashed.
+        // Validate the rest of the request before the slow password hash.
         UserChange change = change(request, request.getNoPassword() ? "" : null);
         CompletableFuture<UserChange> whole = request.hasPassword()
                 ? accounts.passwords()

@@ -51,11 +51,12 @@ final class Exposure implements Runnable {
         }
         if (mode.get() != AccessMode.ACCESS_MODE_ENFORCE) {
             problems.add(
-                    "OPEN: whoever reaches " + ports
-                            + " may read and change everything (expected: rights that are enforced: store access mode enforce)");
+                    "OPEN: any client that can reach " + ports
+                            + " can read and write all data (expected: enforced access control; run store"
+                                    + " access mode enforce)");
         }
         if (tls == TlsMode.OFF) {
-            problems.add("NOT ENCRYPTED: passwords, tokens and data can be read on the way to " + ports
+            problems.add("NOT ENCRYPTED: passwords, tokens and data are sent in plain text to " + ports
                     + " (expected: tls.mode accept, then prefer, then require)");
         }
         return problems;

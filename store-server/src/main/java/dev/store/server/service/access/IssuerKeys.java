@@ -75,7 +75,8 @@ final class IssuerKeys {
         if (found.isEmpty() && readIfOlderThan(LEAST_NANOS)) {
             throw new StoreException(
                     ErrorCode.NOT_READY,
-                    "the token names an unknown key, so the issuer's keys are being read again (expected: a moment; try again)");
+                    "the token is signed with an unknown key, so the issuer's keys are being reloaded;"
+                            + " try again in a moment");
         }
         if (known == null) {
             // The token may be valid, and another member may have the keys.

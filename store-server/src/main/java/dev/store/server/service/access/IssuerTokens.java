@@ -91,7 +91,7 @@ final class IssuerTokens implements Gate.Verifier {
             parsed = JWTParser.parse(token);
             claims = parsed.getJWTClaimsSet();
         } catch (ParseException | RuntimeException e) {
-            throw refused("it cannot be read", "a signed JWT");
+            throw refused("it cannot be parsed", "a signed JWT");
         }
         if (!(parsed instanceof SignedJWT signed)) {
             throw refused("Unsecured and encrypted JWTs are not accepted", "a signed JWT");

@@ -44,7 +44,7 @@ final class Refusals implements Gate.Observer {
         count.increment();
         if (!enforced && isNews(new Told(Who.name(caller), method))) {
             LOG.warn(
-                    "would be refused once rights are enforced: method={} address={} reason={}",
+                    "request would be denied if access control were enforced: method={} address={} reason={}",
                     method,
                     caller.address(),
                     reason.getMessage());

@@ -79,7 +79,7 @@ final class Who {
         AccessKind kind = request.getKind();
         AccessAction action = request.getAction();
         if (kind == AccessKind.ACCESS_KIND_UNSPECIFIED || kind == AccessKind.UNRECOGNIZED) {
-            throw AccountRules.invalid("kind", String.valueOf(request.getKindValue()), "one such as KEYS");
+            throw AccountRules.invalid("kind", String.valueOf(request.getKindValue()), "a kind such as KEYS");
         }
         if (action == AccessAction.ACCESS_ACTION_UNSPECIFIED || action == AccessAction.UNRECOGNIZED) {
             throw AccountRules.invalid("action", String.valueOf(request.getActionValue()), "READ, WRITE or MANAGE");
@@ -108,7 +108,8 @@ final class Who {
             throw AccountRules.invalid(
                     "principal",
                     PrintableText.of(principal),
-                    "a user or a token; the roles of a provider's identity depend on its credential, so it must ask for itself");
+                    "a user or a token; the roles of an identity provider's principal depend on its"
+                            + " credential, so it can only check its own access");
         }
         if (principal.startsWith(AccessTable.TOKEN_PREFIX)) {
             String token = principal.substring(AccessTable.TOKEN_PREFIX.length());

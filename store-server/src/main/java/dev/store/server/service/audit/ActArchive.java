@@ -7,8 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Saves the administrative acts of an audit file that rotation is about to delete, in {@code FILE.acts}. The archive rotates like
- * the audit file but holds acts only, so nothing except newer acts can push an act out.
+ * Saves the administrative actions of an audit file that rotation is about to delete, in {@code FILE.acts}. The archive
+ * rotates like the audit file but holds administrative actions only, so only newer actions can push one out.
  */
 final class ActArchive {
     private static final int BATCH_CHARACTERS = 16 << 10;
@@ -23,7 +23,7 @@ final class ActArchive {
         this.files = files;
     }
 
-    /** Appends the acts of a file to the archive, which is created with the first act. */
+    /** Appends the administrative actions in a file to the archive, which is created on first use. */
     void keepActsOf(Path expiring) throws IOException {
         // Latin-1 accepts any byte, so that a damaged file cannot stop rotation.
         try (BufferedReader lines = Files.newBufferedReader(expiring, StandardCharsets.ISO_8859_1);

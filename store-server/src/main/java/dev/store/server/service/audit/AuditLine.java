@@ -28,9 +28,9 @@ record AuditLine(
         LOGIN("login"),
         /** A password check failed. */
         LOGIN_FAILED("login-failed"),
-        /** A caller gave up its token. */
+        /** A caller revoked its own login token. */
         LOGOUT("logout"),
-        /** An administrative act. */
+        /** An administrative action. */
         ACT("act"),
         /** An ordinary write. */
         CHANGE("change");

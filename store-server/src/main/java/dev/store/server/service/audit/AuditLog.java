@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 final class AuditLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
 
-    /** Lines beyond this many are dropped, except for administrative acts, which have as many places again. */
+    /** Lines are dropped when this many are queued. Administrative actions are dropped only at twice this number. */
     static final int QUEUE = 10_000;
 
     private static final int AT_ONCE = 500;
@@ -59,8 +59,8 @@ final class AuditLog implements AutoCloseable {
         if (why == null && count == 0) {
             return Optional.empty();
         }
-        return Optional.of("audit: " + count + " lines are lost"
-                + (why == null ? ", as more came than could be written" : ", the file cannot be written: " + why));
+        return Optional.of("audit: " + count + " lines were lost"
+                + (why == null ? " because they arrived faster than they could be written" : ", the file cannot be written: " + why));
     }
 
     private void run() {
@@ -77,7 +77,7 @@ final class AuditLog implements AutoCloseable {
             } catch (InterruptedException e) {
                 return;
             } catch (RuntimeException e) {
-                LOG.error("audit: lines could not be made", e);
+                LOG.error("audit: failed to format lines", e);
             }
             lines.clear();
         }
@@ -99,15 +99,15 @@ final class AuditLog implements AutoCloseable {
             file.append(loss + lines);
             lost.addAndGet(-before);
             if (failure != null || before > 0) {
-                LOG.warn("audit: written again, {} lines are lost", before);
+                LOG.warn("audit: writing has resumed; {} lines were lost", before);
             }
             failure = null;
         } catch (IOException e) {
             lost.addAndGet(lines.lines().count());
             if (failure == null) {
                 LOG.error(
-                        "audit: the file cannot be written, the node goes on without: cause={} (expected: room on the disk,"
-                                + " and the right to write audit.file)",
+                        "audit: cannot write the file, so the node continues without an audit log:"
+                                + " cause={} (expected: free disk space, and write permission on audit.file)",
                         e.toString());
             }
             failure = e.toString();

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Writes the subject of a request: its numbers, flags and names. Strings and bytes need to be on a list, so that a field added
- * later cannot leak a value, a password or a token.
+ * Writes the numbers, flags and names of a request into an audit line. String and bytes fields must be on an allowlist,
+ * so that a field added later cannot leak a value, a password or a token.
  */
 final class RequestNames {
     private static final int MOST_CHARACTERS = 512;
@@ -54,7 +54,7 @@ final class RequestNames {
 
     private RequestNames() {}
 
-    /** Writes them as an object. */
+    /** Writes the allowed fields of a request as a JSON object. */
     static void write(JsonGenerator json, Message request) throws IOException {
         write(json, request, DEEPEST);
     }

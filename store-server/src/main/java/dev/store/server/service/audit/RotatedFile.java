@@ -43,7 +43,7 @@ final class RotatedFile implements AutoCloseable {
         this.files = files;
     }
 
-    /** Adds whole lines; after a failure none of them is there, unless the disk failed while they were taken out again. */
+    /** Appends whole lines. A failed append is rolled back, unless the rollback fails too. */
     void append(String lines) throws IOException {
         ByteBuffer bytes = ByteBuffer.wrap(lines.getBytes(StandardCharsets.US_ASCII));
         FileChannel open = open();

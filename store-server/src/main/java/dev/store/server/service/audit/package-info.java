@@ -1,4 +1,4 @@
-/** The audit log: administrative acts, logins and denials, as JSON lines in a local file. */
+/** The audit log: administrative actions, logins and denials, as JSON lines in a local file. */
 @NullMarked
 package dev.store.server.service.audit;
 

@@ -32,7 +32,7 @@ final class Ages {
         this.clock = clock;
     }
 
-    /** The first version that is young enough, of those entries whose versions are kept for a limited time. */
+    /** Returns the oldest version to keep, for each entry whose retention has a maximum age. */
     CompletableFuture<Map<EntryName, Long>> youngest(List<EntryName> names) {
         Map<EntryName, Long> oldest = new HashMap<>();
         for (EntryName name : names) {
@@ -57,7 +57,7 @@ final class Ages {
         });
     }
 
-    /** Goes from version to version to the one that was in force at a time. */
+    /** Scans versions in order to find the one that was current at a given time. */
     private static final class InForce implements BiPredicate<Long, KeyRecord> {
         private final EntryName name;
         private final long atMs;
@@ -73,7 +73,7 @@ final class Ages {
         @Override
         public boolean test(Long number, KeyRecord row) {
             boolean gray = EntryVersion.read(name, number, row).entry().getGray();
-            // A promotion writes the row again: only then did the version take the place of another one.
+            // A promotion rewrites the row, so the modification time is when the version replaced its predecessor.
             if (!gray && row.modifiedAtMs() < atMs) {
                 version = number;
             }

@@ -10,7 +10,7 @@ import java.lang.ref.SoftReference;
 import java.util.List;
 import java.util.Map;
 
-/** A schema that is attached to an entry or a group; compiled when it is first needed. */
+/** A schema that is attached to an entry or a group. It is compiled lazily. */
 final class AttachedSchema {
     private final EntryName name;
     private final ConfigSchemaRecord record;
@@ -35,7 +35,7 @@ final class AttachedSchema {
             throw new StoreException(
                     ErrorCode.SCHEMA_VIOLATED,
                     "content of " + entry + " at \"" + first.path() + "\": " + first.reason() + more
-                            + " (expected: what the schema of " + name + " allows)",
+                            + " (expected: content that satisfies the schema of " + name + ")",
                     Map.of("path", first.path(), "reason", first.reason(), "schema", name.toString()),
                     null);
         }
@@ -44,7 +44,7 @@ final class AttachedSchema {
     private JsonSchema schema() {
         JsonSchema known = compiled.get();
         if (known == null) {
-            // Twice at most, when two need it first at the same time.
+            // Concurrent first uses may compile it twice, which is harmless.
             known = JsonSchema.compile(record.getSchema());
             compiled = new SoftReference<>(known);
         }

@@ -45,7 +45,7 @@ final class ConfigMemory {
     }
 
     private static long of(EntryState state) {
-        // A rule is there as it was stored, and once more to be asked.
+        // A rule is held twice: as the stored record and in compiled form.
         long rule = state.grayRecord() == null ? 0 : 4L * state.grayRecord().getSerializedSize();
         return ENTRY_BYTES + rule + texts(state.newest()) + texts(state.gray());
     }

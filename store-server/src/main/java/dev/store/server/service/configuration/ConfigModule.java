@@ -15,19 +15,21 @@ import java.util.List;
 
 /** The server module for application configuration. */
 public final class ConfigModule implements ServerModule {
-    /** How long another member may take to tell its receipts. */
+    /** The timeout for fetching the rollout status from another member. */
     private static final Duration SURVEY = Duration.ofSeconds(2);
 
     private final Subscriptions subscriptions = new Subscriptions();
     private final ConfigView view = new ConfigView(subscriptions);
     private final List<ContentRule> rules;
 
-    /** @param rules what the contents of some groups must say */
+    /**
+     * @param rules extra validation for the content of particular groups
+     */
     public ConfigModule(List<ContentRule> rules) {
         this.rules = List.copyOf(rules);
     }
 
-    /** Reads contents as all of this face does. */
+    /** Returns this module's content parser, for other modules to use. */
     public static ContentTrees trees() {
         return (group, name, type, content) -> Content.writtenTree(new EntryName("", group, name), type, content);
     }
@@ -68,8 +70,8 @@ public final class ConfigModule implements ServerModule {
             entries += state.exists() ? 1 : 0;
             versions += state.record().getNewestVersion();
         }
-        figures.gauge("store_config_entries", "Configuration entries that exist.", entries)
-                .gauge("store_config_versions", "Versions that were made of configuration entries.", versions);
+        figures.gauge("store_config_entries", "Number of configuration entries, excluding deleted ones.", entries)
+                .gauge("store_config_versions", "Sum of the newest version numbers of all configuration entries.", versions);
         subscriptions.measure(figures);
     }
 

@@ -6,7 +6,7 @@ import dev.store.server.core.grpc.ReadPool;
 import dev.store.server.core.records.Records;
 
 /**
- * What the calls of the configuration service share.
+ * The dependencies that all calls of the configuration service share.
  *
  * @param gate checks the permission for entries that placeholders refer to
  */

@@ -53,7 +53,7 @@ final class ConfigReads {
         if (request.hasSeenBy()) {
             if (request.getVersion() != 0) {
                 throw ConfigRequests.invalid(
-                        "version", String.valueOf(request.getVersion()), "0 together with seen_by");
+                        "version", String.valueOf(request.getVersion()), "0 when seen_by is set");
             }
             ConfigRequests.instance(request.getSeenBy());
             instance = Instance.of(request.getSeenBy(), caller.address());
@@ -74,7 +74,7 @@ final class ConfigReads {
             ConfigEntry entry =
                     request.getMetadataOnly() ? meant.withoutContent().entry() : meant.entry();
             return CompletableFuture.completedFuture(ConfigGetResponse.newBuilder()
-                    // The state may be newer than the revision asked for, but then it is that of its own revision.
+                    // The state may be newer than the requested revision. The header then has the state's revision.
                     .setHeader(parts.headers().at(Math.max(revision, state.revision())))
                     .setEntry(entry)
                     .setNewestVersion(state.newestNumber())
@@ -143,7 +143,7 @@ final class ConfigReads {
         if (!request.getNamePrefix().isEmpty()) {
             ConfigRequests.name("name_prefix", request.getNamePrefix());
             if (group.isEmpty()) {
-                throw ConfigRequests.invalid("name_prefix", request.getNamePrefix(), "empty where no group is given");
+                throw ConfigRequests.invalid("name_prefix", request.getNamePrefix(), "empty when no group is given");
             }
         }
         EntryName first = new EntryName(namespace, group, request.getNamePrefix());
@@ -162,7 +162,7 @@ final class ConfigReads {
         }
         return parts.records().fresh(request.getRead()).thenApply(fresh -> {
             ConfigListResponse.Builder response = ConfigListResponse.newBuilder();
-            // One state of all entries: the page is short, and nothing changes meanwhile.
+            // Read all entries at one revision. This blocks updates to the view, but a page is short.
             parts.view().whileStill(revision -> {
                 response.setHeader(parts.headers().at(Math.max(fresh, revision)));
                 boolean later = after != null && after.compareTo(first) >= 0;
@@ -228,7 +228,7 @@ final class ConfigReads {
             long last = request.getBeforeVersion() == 0
                     ? record.getLastVersion()
                     : Math.min(record.getLastVersion(), numbers.atOrBefore(request.getBeforeVersion() - 1));
-            // It is known which numbers there are, so the page is known beforehand.
+            // The existing version numbers are known, so the bounds of the page can be computed in advance.
             long first = Math.max(Math.max(1, record.getFirstKept()), numbers.before(last, limit - 1));
             ArrayDeque<ConfigEntry> newestFirst = new ArrayDeque<>();
             if (first <= last) {
@@ -256,7 +256,7 @@ final class ConfigReads {
             ConfigRequests.between("context", request.getContext(), 0, 1_000);
         }
         if (request.hasContent() && request.getToVersion() != 0) {
-            throw ConfigRequests.invalid("to_version", String.valueOf(request.getToVersion()), "0 beside a content");
+            throw ConfigRequests.invalid("to_version", String.valueOf(request.getToVersion()), "0 when content is set");
         }
         return bulk.read(request.getRead(), view -> diff(request, name, new Stored(view)));
     }

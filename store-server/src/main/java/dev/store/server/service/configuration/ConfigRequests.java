@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Checks requests before anything is read or proposed; every error names the field, its value and what was expected. */
+/**
+ * Validates configuration requests before anything is read or proposed. Every error names the field, its value and what
+ * was expected.
+ */
 final class ConfigRequests {
     private static final String NAME_RULE =
             "1 to " + Limits.CONFIG_NAME_CHARACTERS + " characters of A-Z a-z 0-9 . _ - @, not starting with '.'";
@@ -28,13 +31,13 @@ final class ConfigRequests {
                 Requests.namespace(namespace), name("key.group", key.getGroup()), name("key.name", key.getName()));
     }
 
-    /** An entry, or with an empty name a whole group. */
+    /** Validates the name of an entry, or of a whole group if the name is empty. */
     static EntryName entryOrGroup(String namespace, String group, String name) {
         return new EntryName(
                 Requests.namespace(namespace), name("group", group), name.isEmpty() ? "" : name("name", name));
     }
 
-    /** A group to look only at; empty means all. */
+    /** Validates a group filter; empty means all groups. */
     static String groupFilter(String group) {
         return group.isEmpty() ? "" : name("group", group);
     }
@@ -74,7 +77,7 @@ final class ConfigRequests {
         text("description", draft.getDescription());
     }
 
-    /** 1 to 64 different entries. */
+    /** Requires 1 to 64 distinct entries. */
     static void release(List<EntryName> entries) {
         if (entries.isEmpty()) {
             throw invalid("entries", "0", "1 to " + Limits.CONFIG_RELEASE_ENTRIES);
@@ -85,12 +88,12 @@ final class ConfigRequests {
         Set<EntryName> seen = new HashSet<>();
         for (EntryName entry : entries) {
             if (!seen.add(entry)) {
-                throw invalid("entries", entry.toString(), "each entry once");
+                throw invalid("entries", entry.toString(), "each entry at most once");
             }
         }
     }
 
-    /** Who and why. */
+    /** Validates the author and the comment of a write. */
     static void words(String author, String comment) {
         if (author.length() > Limits.CONFIG_NAME_CHARACTERS) {
             throw tooLarge("author", author.length() + " characters", Limits.CONFIG_NAME_CHARACTERS);
@@ -131,12 +134,15 @@ final class ConfigRequests {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if (Character.isISOControl(c) && c != '\n' && c != '\t') {
-                throw invalid(field, text, "no control characters but line feeds and tabs");
+                throw invalid(field, text, "no control characters except line feeds and tabs");
             }
         }
     }
 
-    /** A text of somebody else's program, made fit to be shown: a receipt must not end what it is a receipt of. */
+    /**
+     * Truncates a subscriber's failure message and replaces its control characters. Rejecting the message instead would
+     * close the subscription.
+     */
     static String cleaned(String text) {
         StringBuilder clean = new StringBuilder(text);
         clean.setLength(Math.min(text.length(), Limits.CONFIG_TEXT_CHARACTERS));
@@ -222,7 +228,7 @@ final class ConfigRequests {
         });
     }
 
-    /** Entries of a page; 0 means {@code ifNone}. */
+    /** Validates a page size; 0 means {@code ifNone}. */
     static int page(int limit, int ifNone) {
         between("limit", limit, 0, Limits.CONFIG_PAGE_ENTRIES);
         return limit == 0 ? ifNone : limit;
@@ -249,7 +255,7 @@ final class ConfigRequests {
         return new StoreException(ErrorCode.TOO_LARGE, field + ": " + value + " (expected: at most " + limit + ")");
     }
 
-    /** A value for a message: no control characters, not too long. */
+    /** Prepares a value for an error message: replaces control characters and truncates it. */
     static String shown(String value) {
         StringBuilder safe = new StringBuilder();
         for (int i = 0; i < value.length() && i < 100; i++) {

@@ -39,9 +39,9 @@ final class ConfigService implements BindableService {
     private final Executor executor;
 
     /**
-     * Makes the service.
+     * Creates the service.
      *
-     * @param executor runs the pumps of subscribers
+     * @param executor runs the send loops of subscriber streams
      */
     ConfigService(ConfigParts parts, ReceiptSurvey receipts, SubscriberParts subscribers, Executor executor) {
         this.parts = parts;

@@ -31,7 +31,7 @@ final class ConfigStream extends RequestStream<ConfigSubscribeRequest, ConfigSub
 
     private volatile @Nullable CompletableFuture<?> awaited;
 
-    // Only touched by the pump.
+    // Accessed only by the stream's send loop.
     private @Nullable Subscriber subscriber;
     private Runnable uncount = () -> {};
     private boolean starting;
@@ -39,7 +39,7 @@ final class ConfigStream extends RequestStream<ConfigSubscribeRequest, ConfigSub
     private long reached;
     private DeliveryPlan.Occasion occasion = DeliveryPlan.Occasion.BEGIN;
     private Iterator<EntryState> states = List.<EntryState>of().iterator();
-    /** Versions of one entry that are to be sent next, in order. */
+    /** The versions of one entry to send next, in order. */
     private final ArrayDeque<ConfigChange> ready = new ArrayDeque<>();
 
     ConfigStream(
@@ -83,7 +83,7 @@ final class ConfigStream extends RequestStream<ConfigSubscribeRequest, ConfigSub
     private void acknowledged(ConfigAck ack) {
         Subscriber running = subscriber;
         if (running == null) {
-            throw ConfigRequests.invalid("request", "ack", "start first");
+            throw ConfigRequests.invalid("request", "ack", "a start request before any ack");
         }
         ConfigRequests.entry(running.namespace(), ack.getKey());
         Long sent = running.has(EntryName.of(running.namespace(), ack.getKey()));
@@ -102,7 +102,7 @@ final class ConfigStream extends RequestStream<ConfigSubscribeRequest, ConfigSub
 
     private void begin(ConfigSubscription subscription) {
         if (starting) {
-            throw ConfigRequests.invalid("request", "start", "start once");
+            throw ConfigRequests.invalid("request", "start", "only one start request per stream");
         }
         starting = true;
         ConfigRequests.subscription(subscription);
@@ -111,7 +111,8 @@ final class ConfigStream extends RequestStream<ConfigSubscribeRequest, ConfigSub
         CompletableFuture<Long> fresh = parts.fresh(subscription.getAtLeastRevision());
         await(fresh, () -> {
             if (made.isAheadOf(parts.view())) {
-                // Another member was further than this one, or what it knew is gone: a majority knows which of them.
+                // Either this member lags behind the previous one, or the known versions are gone. A linearizable read
+                // tells which.
                 CompletableFuture<Long> newest = parts.newest();
                 await(newest, () -> begin(made, newest.join()));
             } else {
@@ -122,7 +123,7 @@ final class ConfigStream extends RequestStream<ConfigSubscribeRequest, ConfigSub
 
     private void begin(Subscriber made, long shown) {
         parts.view().whileStill(revision -> {
-            // What changes from here on is offered; what is there now is sent first.
+            // Later changes are queued for the subscriber. The current state is sent first.
             parts.subscriptions().add(made);
             subscriber = made;
             reached = Math.max(revision, shown);
@@ -130,7 +131,7 @@ final class ConfigStream extends RequestStream<ConfigSubscribeRequest, ConfigSub
         });
     }
 
-    /** Goes on with the action in the pump when something has come. */
+    /** Runs an action in the send loop when a future has completed. */
     private void await(CompletableFuture<?> future, Runnable then) {
         awaited = future;
         afterwards = then;
@@ -139,7 +140,7 @@ final class ConfigStream extends RequestStream<ConfigSubscribeRequest, ConfigSub
 
     private @Nullable Runnable afterwards;
 
-    /** Whether something is waited for that has not come. */
+    /** Returns whether the awaited future is still pending. If it has completed, runs its action. */
     private boolean waits() {
         CompletableFuture<?> future = awaited;
         if (future == null) {
@@ -157,7 +158,7 @@ final class ConfigStream extends RequestStream<ConfigSubscribeRequest, ConfigSub
             throw GrpcErrors.fromGrpc(e);
         }
         then.run();
-        // What comes now may wait again.
+        // The action may have started another wait.
         return waits();
     }
 
@@ -201,7 +202,7 @@ final class ConfigStream extends RequestStream<ConfigSubscribeRequest, ConfigSub
                 message.setInStep(true);
                 break;
             } else if (message.getChangesCount() > 0 || !nextStates(running)) {
-                // Changes of another revision go into another message.
+                // Each message holds the changes of only one revision.
                 break;
             }
         }
@@ -215,7 +216,7 @@ final class ConfigStream extends RequestStream<ConfigSubscribeRequest, ConfigSub
         if (running.takeLagged()) {
             occasion = DeliveryPlan.Occasion.LAGGED;
             parts.view().whileStill(revision -> {
-                // What was offered meanwhile is in the present state already; sent again it is seen to be known.
+                // The current state includes the changes queued meanwhile. They are recognized as already sent later.
                 reached = Math.max(reached, revision);
                 states = running.present(parts.view()).iterator();
             });
@@ -225,7 +226,7 @@ final class ConfigStream extends RequestStream<ConfigSubscribeRequest, ConfigSub
         if (batch == null) {
             return false;
         }
-        // After a lag, an older state may still wait that the present state has overtaken.
+        // After a lag, the queue may still hold a state that is older than the one just sent.
         occasion = DeliveryPlan.Occasion.CHANGED;
         boolean overtaken = batch.revision() <= reached;
         reached = Math.max(reached, batch.revision());
@@ -260,7 +261,7 @@ final class ConfigStream extends RequestStream<ConfigSubscribeRequest, ConfigSub
             ConfigChangeKind why = found.gap() ? ConfigChangeKind.CONFIG_CHANGE_KIND_GAP : kind;
             found.entries().forEach(entry -> ready.add(change(running, entry, why)));
             if (found.entries().isEmpty()) {
-                // Overtaken by so many versions that it is gone: begin anew with the present state.
+                // Retention has already deleted the version, so restart from the current state.
                 running.jumped();
             }
         });

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Content is cached up to a byte limit, and otherwise read from the keyspace on demand.
  */
 final class ConfigView implements RecordView {
-    /** Most bytes of contents in memory. */
+    /** The limit on cached content, in bytes. */
     private static final long HELD_BYTES =
             Math.min(256L << 20, Runtime.getRuntime().maxMemory() / 8);
 
@@ -43,23 +43,23 @@ final class ConfigView implements RecordView {
             RecordKind.CONFIG_SCHEMA,
             RecordKind.CONFIG_POLICY);
 
-    /** Is told what changed, on the thread of the feed, while the view is locked. */
+    /** Receives changes on the feed thread, while the view is locked. */
     interface Listener {
-        /** Entries that one revision changed. */
+        /** Called with the entries that one revision changed. */
         void changed(long revision, List<EntryState> states);
 
-        /** The view was loaded anew, and may have jumped. */
+        /** Called after the view was reloaded. It may have skipped revisions. */
         void reloaded(long revision);
     }
 
-    /** Everything of one moment, replaced as a whole when the view is loaded anew. */
+    /** The complete state of the view. A reload replaces it as a whole. */
     private static final class Shown {
         final NavigableMap<EntryName, EntryState> entries = new ConcurrentSkipListMap<>();
         final NavigableMap<EntryName, AttachedSchema> schemas = new ConcurrentSkipListMap<>();
         final NavigableMap<EntryName, ConfigPolicyRecord> policies = new ConcurrentSkipListMap<>();
-        /** Bytes of contents. */
+        /** The bytes of cached content. */
         long heldBytes;
-        /** Those of them that were not in memory before. */
+        /** The part of {@code heldBytes} that is not shared with the previous state. */
         long newBytes;
     }
 
@@ -79,23 +79,23 @@ final class ConfigView implements RecordView {
         this.maxHeldBytes = maxHeldBytes;
     }
 
-    /** Where an entry stands; null if there never was one. */
+    /** The state of an entry; null if it has never existed. */
     @Nullable
     EntryState entry(EntryName name) {
         return shown.entries.get(name);
     }
 
-    /** The entries after one, in order, of all namespaces that follow. */
+    /** The entries after a name, in order, including those of later namespaces. */
     NavigableMap<EntryName, EntryState> entriesAfter(EntryName after, boolean inclusive) {
         return shown.entries.tailMap(after, inclusive);
     }
 
-    /** All entries, deleted ones too; changes while it is looked at. */
+    /** A live view of all entries, including deleted ones. */
     Collection<EntryState> entries() {
         return shown.entries.values();
     }
 
-    /** The schemas from a name on, in order. */
+    /** The schemas starting at a name, in order. */
     NavigableMap<EntryName, AttachedSchema> schemasFrom(EntryName from) {
         return shown.schemas.tailMap(from, true);
     }
@@ -105,14 +105,14 @@ final class ConfigView implements RecordView {
         return shown.schemas.get(name);
     }
 
-    /** How long the versions of an entry are kept: its own rule, else that of its group, else null. */
+    /** The retention policy of an entry, or else of its group; null if neither has one. */
     @Nullable
     ConfigPolicyRecord policy(EntryName name) {
         ConfigPolicyRecord own = shown.policies.get(name);
         return own != null ? own : shown.policies.get(name.wholeGroup());
     }
 
-    /** Runs something while nothing changes, with the revision of the last change. Must be short. */
+    /** Runs a short action while the view is locked, and passes it the revision of the last change. */
     synchronized void whileStill(java.util.function.LongConsumer action) {
         action.accept(revision);
     }
@@ -157,7 +157,7 @@ final class ConfigView implements RecordView {
 
     @Override
     public void load(String namespace, RecordKind kind, ByteString key, KeyRecord present) {
-        // Keys come in the order of kinds' letters: entries, then gray releases, then versions.
+        // Keys are sorted by the letter of their kind: entries, then canary releases, then versions.
         switch (kind) {
             case CONFIG -> {
                 EntryName name = EntryName.of(namespace, key);
@@ -182,7 +182,7 @@ final class ConfigView implements RecordView {
             }
             case CONFIG_GRAY -> {
                 EntryName name = EntryName.of(namespace, key);
-                EntryState before = Objects.requireNonNull(loading.entries.get(name), "entry of a gray release");
+                EntryState before = Objects.requireNonNull(loading.entries.get(name), "entry of a canary release");
                 if (!isTakenOver(before)) {
                     loading.entries.put(name, withGray(before, present, null, present.modRevision()));
                 }
@@ -191,14 +191,14 @@ final class ConfigView implements RecordView {
             case CONFIG_SCHEMA -> putSchema(loading, EntryName.of(namespace, key), present);
             case CONFIG_POLICY -> putPolicy(loading, EntryName.of(namespace, key), present);
             default -> {
-                // Of another face.
+                // The record belongs to another module.
             }
         }
     }
 
     /**
-     * What is shown of an entry if that is still true: whatever changes of an entry puts this record again. It is taken over,
-     * so that a load does not need all of the memory twice.
+     * Returns the existing state of an entry if it is still current, or null. Every change to an entry rewrites this
+     * record, so comparing its revision is enough. Reusing the state keeps a reload from needing twice the memory.
      */
     private @Nullable EntryState unchanged(EntryName name, KeyRecord present) {
         EntryState before = shown.entries.get(name);
@@ -213,7 +213,7 @@ final class ConfigView implements RecordView {
 
     @SuppressWarnings("ReferenceEquality")
     private boolean isTakenOver(EntryState state) {
-        // The very same: an equal one that was just read is not complete yet.
+        // Compare by identity: an equal state that was just read is not complete yet.
         return state == shown.entries.get(state.name());
     }
 
@@ -287,7 +287,7 @@ final class ConfigView implements RecordView {
                     memory.policies(shown.policies.size() - before);
                 }
                 default -> {
-                    // Of another face.
+                    // The record belongs to another module.
                 }
             }
         }
@@ -296,7 +296,7 @@ final class ConfigView implements RecordView {
             EntryState after = changed(at, name, entries.get(name), grays.get(name), versions);
             EntryState before = shown.entries.put(name, after);
             account(before, after);
-            // As it is held: without its content, maybe.
+            // Count the state as stored, which may be without its content.
             memory.replaced(before, Objects.requireNonNull(shown.entries.get(name)));
             states.add(after);
         }
@@ -319,7 +319,7 @@ final class ConfigView implements RecordView {
             record = Stored.parse(name, Objects.requireNonNull(entry.current(), "an entry is never removed"));
             modRevision = at;
         } else {
-            EntryState known = Objects.requireNonNull(before, "entry of a gray release");
+            EntryState known = Objects.requireNonNull(before, "entry of a canary release");
             record = known.record();
             modRevision = known.modRevision();
         }
@@ -336,7 +336,7 @@ final class ConfigView implements RecordView {
         return gray == null ? after : withGray(after, gray.current(), after.gray(), at);
     }
 
-    /** A version of a changed entry: it was written by the same revision, or is known from before. */
+    /** Finds a version of a changed entry, either in the writes of this revision or in the previous state. */
     private @Nullable EntryVersion version(
             EntryName name, long number, @Nullable EntryState before, Map<ByteString, RecordChange> versions) {
         if (number == 0) {
@@ -370,7 +370,7 @@ final class ConfigView implements RecordView {
                 revision);
     }
 
-    /** Decides for each changed entry whether its contents stay in memory. */
+    /** Decides whether the content of a changed entry stays cached, and updates the byte count. */
     private void account(@Nullable EntryState before, EntryState after) {
         long released = before == null ? 0 : bytes(before);
         long wanted = bytes(after);
@@ -400,8 +400,8 @@ final class ConfigView implements RecordView {
     }
 
     /**
-     * Decides whether a content that is being loaded stays in memory. What is shown until the load is done is there too, so
-     * what has not changed is taken over from it, and both together keep to the bound.
+     * Decides whether content that is being loaded stays cached. The previous state is in memory until the reload
+     * finishes, so unchanged content is shared with it, and both together must stay within the limit.
      */
     private EntryVersion held(EntryVersion version, @Nullable EntryState before) {
         long bytes = version.entry().getSizeBytes();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates configuration content against its format, and parses structured formats into a JSON tree. */
 final class Content {
-    /** Why content is not well-formed, and where: line and column count from 1, 0 means not known. */
+    /** A syntax error in content. Line and column count from 1; 0 means unknown. */
     static final class Malformed extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -38,7 +38,7 @@ final class Content {
 
     private Content() {}
 
-    /** Refuses content that is not what its type says. */
+    /** Rejects content that is not well-formed for its type. */
     static void check(EntryName entry, ConfigType type, ByteString content) {
         try {
             bounded(parse(type, content), type);
@@ -48,9 +48,9 @@ final class Content {
     }
 
     /**
-     * The content as a tree, or null if it has no such shape: text, xml, several YAML documents.
+     * Parses content into a tree. Returns null for text, XML and multi-document YAML.
      *
-     * @throws StoreException with CONTENT_MALFORMED if it is not well-formed
+     * @throws StoreException with {@code CONTENT_MALFORMED} if the content is not well-formed
      */
     static @Nullable JsonNode tree(EntryName entry, ConfigType type, ByteString content) {
         try {
@@ -60,7 +60,7 @@ final class Content {
         }
     }
 
-    /** As {@link #tree}, but YAML's numbers and booleans keep the text that was written. */
+    /** Like {@link #tree}, but YAML numbers and booleans keep their original spelling. */
     static @Nullable JsonNode writtenTree(EntryName entry, ConfigType type, ByteString content) {
         JsonNode tree = tree(entry, type, content);
         try {
@@ -72,15 +72,18 @@ final class Content {
         }
     }
 
-    /** Refuses a tree that aliases make too large; in the other formats nothing stands for more than is written. */
+    /** Rejects a YAML tree that is too large after alias expansion. The other formats have no aliases. */
     private static @Nullable JsonNode bounded(@Nullable JsonNode tree, ConfigType type) throws Malformed {
         if (tree != null && type == ConfigType.CONFIG_TYPE_YAML && !JsonContent.fits(tree, Limits.CONFIG_TREE_BYTES)) {
-            throw new Malformed("more than " + Limits.CONFIG_TREE_BYTES + " bytes with what aliases stand for", 0, 0);
+            throw new Malformed("more than " + Limits.CONFIG_TREE_BYTES + " bytes after expanding aliases", 0, 0);
         }
         return tree;
     }
 
-    /** As {@link #tree}, but null also for content that is not well-formed. What was stored once may be too large. */
+    /**
+     * Like {@link #tree}, but also returns null for malformed content. It does not check the expanded size, because
+     * older stored content may exceed it.
+     */
     static @Nullable JsonNode treeIfAny(ConfigType type, ByteString content) {
         try {
             return parse(type, content);
@@ -89,7 +92,7 @@ final class Content {
         }
     }
 
-    /** The documents of YAML; none if it is not well-formed. */
+    /** Parses all documents of YAML content; empty if the content is malformed. */
     static List<JsonNode> documentsIfAny(ByteString yaml) {
         try {
             return YamlContent.documents(withoutMark(utf8(yaml)));
@@ -122,14 +125,14 @@ final class Content {
         } catch (Malformed e) {
             throw withUnseen(e, text);
         } catch (StackOverflowError e) {
-            // The parsers have limits of their own on depth; this is for a way around them that nobody knows of.
-            throw new Malformed("nested too deep", 0, 0);
+            // The parsers limit the depth themselves. This guards against an unknown way around those limits.
+            throw new Malformed("nested too deeply", 0, 0);
         }
     }
 
-    /** Text that was copied from a page may hold blanks that are none, which no parser names. */
+    /** Adds a hint about no-break spaces. Text copied from a web page often has them, and no parser mentions them. */
     private static Malformed withUnseen(Malformed reason, String text) {
-        // YAML notices it at the next line.
+        // The YAML parser reports the error on the following line.
         boolean unseen = reason.line > 0
                 && text.lines()
                         .skip(Math.max(0, reason.line - 2L))
@@ -137,21 +140,21 @@ final class Content {
                         .anyMatch(line -> line.indexOf('\u00A0') >= 0);
         return unseen
                 ? new Malformed(
-                        reason.getMessage() + "; a no-break space, U+00A0, stands there", reason.line, reason.column)
+                        reason.getMessage() + "; found a no-break space (U+00A0)", reason.line, reason.column)
                 : reason;
     }
 
-    /** Notepad, Excel and PowerShell begin files with a byte-order mark, which is no part of the text. */
+    /** Strips the byte order mark that Notepad, Excel and PowerShell write at the start of a file. */
     private static String withoutMark(String text) {
         return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
 
-    /** English text in UTF-16 is UTF-8 too, with a NUL beside each letter. */
+    /** Rejects NUL characters. ASCII text encoded as UTF-16 is also valid UTF-8, with a NUL beside each letter. */
     private static void noNul(String text) throws Malformed {
         int at = text.indexOf('\0');
         if (at >= 0) {
             throw new Malformed(
-                    "holds a NUL; if it was saved as UTF-16, convert it to UTF-8", line(text, at), column(text, at));
+                    "contains a NUL character; if it was saved as UTF-16, convert it to UTF-8", line(text, at), column(text, at));
         }
     }
 
@@ -163,7 +166,7 @@ final class Content {
         return at - text.lastIndexOf('\n', Math.max(0, at - 1));
     }
 
-    /** The text; malformed if the bytes are not UTF-8. */
+    /** Decodes UTF-8, and rejects invalid bytes. */
     static String utf8(ByteString content) throws Malformed {
         try {
             return StandardCharsets.UTF_8
@@ -198,7 +201,7 @@ final class Content {
                 column);
     }
 
-    /** The name of a type, as people write it. */
+    /** The user-facing name of a type, such as {@code yaml}. */
     static String typeName(ConfigType type) {
         return type.name().substring("CONFIG_TYPE_".length()).toLowerCase(Locale.ROOT);
     }

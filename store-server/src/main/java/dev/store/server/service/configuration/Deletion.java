@@ -25,7 +25,7 @@ final class Deletion implements Mutations.Change<ConfigDeleteResponse> {
     private final ConfigEntry words;
 
     /**
-     * @param words holds who and why, as the caller says
+     * @param words carries the author and the comment
      */
     Deletion(Caller caller, ConfigParts parts, List<Item> items, ConfigEntry words) {
         this.parts = parts;

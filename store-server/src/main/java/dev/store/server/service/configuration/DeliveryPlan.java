@@ -5,13 +5,14 @@ import dev.store.server.core.canary.Instance;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a subscriber is to be sent about an entry: perhaps old versions in order, then perhaps one that is meant now.
+ * The versions of an entry to send to a subscriber: an optional range of old versions, then the version that it should
+ * run now.
  *
- * @param from first number of the old versions to send, those that were gray left out; 0 if none
- * @param to last number of them
- * @param version the version to send after them; null if none
- * @param number its number; 0 says that the entry does not exist for the subscriber any more
- * @param kind why it is sent; null if nothing is
+ * @param from the first old version to send; 0 if there are none. Canary versions in the range are skipped.
+ * @param to the last old version to send
+ * @param version the version to send after them; null if there is none
+ * @param number its number; 0 means that the entry no longer exists for the subscriber
+ * @param kind the reason for sending it; null if nothing is sent
  */
 record DeliveryPlan(
         long from,
@@ -23,19 +24,19 @@ record DeliveryPlan(
 
     /** Why a delivery is being planned. */
     enum Occasion {
-        /** The entry changed; every change of it comes here. */
+        /** The entry changed. Every change is planned individually. */
         CHANGED,
-        /** The subscription begins. */
+        /** The subscription starts. */
         BEGIN,
-        /** Changes were dropped because the subscriber was too slow, or the member's state jumped. */
+        /** Changes were dropped because the subscriber was too slow, or because the view was reloaded. */
         LAGGED
     }
 
     /**
-     * Decides.
+     * Plans the delivery.
      *
-     * @param state where the entry stands
-     * @param instance who subscribes
+     * @param state the current state of the entry
+     * @param instance the subscribing instance
      * @param known the version that the subscriber has; null if none
      */
     static DeliveryPlan of(EntryState state, Instance instance, @Nullable Long known, Occasion occasion) {
@@ -72,7 +73,7 @@ record DeliveryPlan(
         if (known + 1 < state.record().getFirstKept()) {
             return now(meant, ConfigChangeKind.CONFIG_CHANGE_KIND_GAP);
         }
-        // The last one is not read from the history: if it is gray it belongs to no one else's order.
+        // The target version is not read from the history, which skips canary versions.
         long last = Math.min(meant.number() - 1, state.record().getNewestVersion());
         return known + 1 > last
                 ? now(meant, ConfigChangeKind.CONFIG_CHANGE_KIND_NEXT)

@@ -46,7 +46,9 @@ final class DryRun {
         });
     }
 
-    /** What a draft would do, with the difference where it has no more than so many bytes. Adds its version to the map. */
+    /**
+     * Computes the outcome of a draft, and adds its version to the map. A diff larger than {@code maxBytes} is omitted.
+     */
     private ConfigOutcome outcome(
             Stored stored, Release.Item item, int maxBytes, Map<EntryName, ConfigEntry> versions) {
         EntryState state = parts.view().entry(item.name());
@@ -72,7 +74,8 @@ final class DryRun {
         outcome.setVersion(next.getVersion()).setChanged(true).setDiff(diff.unified());
         if (outcome.getDiffBytes().size() > maxBytes) {
             outcome.setDiff("@@ " + outcome.getDiffBytes().size()
-                    + " bytes of difference, more than this answer has room" + " for: ask for this entry alone @@\n");
+                    + " bytes of diff do not fit into this response; repeat the dry run with this entry"
+                            + " alone @@\n");
         }
         return outcome.build();
     }

@@ -10,11 +10,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Name of an entry in its namespace; with an empty name, what belongs to the whole group.
+ * The full name of a configuration entry. An empty name stands for the whole group.
  *
- * @param namespace a checked name, never empty
- * @param group group
- * @param name name within the group
+ * @param namespace a validated namespace, never empty
+ * @param group the group
+ * @param name the name within the group
  */
 record EntryName(String namespace, String group, String name) implements Comparable<EntryName> {
     private static final Comparator<EntryName> ORDER = Comparator.comparing(EntryName::namespace)
@@ -40,7 +40,7 @@ record EntryName(String namespace, String group, String name) implements Compara
         return RecordKey.numbered(key(RecordKind.CONFIG_VERSION), number);
     }
 
-    /** What the keys of all records of this kind of the group start with. */
+    /** The key prefix of the group's records of this kind. */
     ByteString groupPrefix(RecordKind kind) {
         return RecordKey.of(kind, group);
     }
@@ -64,7 +64,7 @@ record EntryName(String namespace, String group, String name) implements Compara
         return name.isEmpty() ? group : group + "/" + name;
     }
 
-    /** Whom a gray release of this entry chooses. */
+    /** Compiles a canary rule for this entry. */
     GrayRule grayRule(ConfigGrayRule rule) {
         return new GrayRule(namespace, toString(), rule);
     }

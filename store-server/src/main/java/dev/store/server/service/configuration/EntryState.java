@@ -41,7 +41,7 @@ record EntryState(
         return chooses != null && gray != null && chooses.chooses(instance) ? gray : newest;
     }
 
-    /** Whether there is a newest version that is no deletion. */
+    /** Whether the entry has a newest version that is not a deletion. */
     boolean exists() {
         return newest != null && !newest.deleted();
     }

@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One version of an entry in its public form, made once for all who get it.
+ * One version of an entry as an API message, built once and shared by all readers.
  *
- * @param entry the version; without content if it is not held
- * @param held whether the content is there, rather than to be read from the keyspace
+ * @param entry the version; without content unless {@code held} is true
+ * @param held whether the content is cached; otherwise it must be read from the keyspace
  */
 record EntryVersion(ConfigEntry entry, boolean held) {
     long number() {
@@ -31,7 +31,7 @@ record EntryVersion(ConfigEntry entry, boolean held) {
                 : this;
     }
 
-    /** The same, as one that is no longer or not yet gray. */
+    /** Returns a copy with the canary flag set or cleared. */
     EntryVersion gray(boolean gray) {
         return entry.getGray() == gray
                 ? this
@@ -61,7 +61,7 @@ record EntryVersion(ConfigEntry entry, boolean held) {
                 .setComment(record.getComment())
                 .setFromAddress(maker.address())
                 .setFromInterface(maker.via())
-                // A promotion writes the row again, but the version was made before.
+                // Use the creation time, because a promotion rewrites the row later.
                 .setPublishedAtMs(row.createdAtMs())
                 .setRevision(row.createRevision())
                 .setGray(record.getGray())
@@ -72,14 +72,14 @@ record EntryVersion(ConfigEntry entry, boolean held) {
         return new EntryVersion(entry.build(), true);
     }
 
-    /** The record of a version that is put again by somebody who has not made it. */
+    /** The record for rewriting a version. It names the original publisher, since another caller writes the row. */
     static ConfigVersionRecord again(ConfigEntry entry) {
         return record(entry).toBuilder()
                 .setPrincipal(Maker.noted(entry.getPrincipal()))
                 .build();
     }
 
-    /** The record of a version in public form; what the keyspace keeps by itself is left out. */
+    /** Converts a version to its record, without the fields that the keyspace maintains itself. */
     static ConfigVersionRecord record(ConfigEntry entry) {
         ConfigVersionRecord.Builder record = ConfigVersionRecord.newBuilder()
                 .setType(entry.getType())

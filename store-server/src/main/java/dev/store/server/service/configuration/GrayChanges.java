@@ -33,7 +33,9 @@ final class GrayChanges {
         this.parts = parts;
     }
 
-    /** What all three share: one entry, and an answer that can be read from the result. */
+    /**
+     * The base of start, promote and abort: a write to one entry whose response is built from the transaction result.
+     */
     private abstract class Change implements Mutations.Change<ConfigGrayResponse> {
         final Caller caller;
         final EntryName name;
@@ -67,7 +69,7 @@ final class GrayChanges {
         }
     }
 
-    /** Begins a gray release, or changes the content or the rule of the one under way. */
+    /** Starts a canary release, or changes the content or the rule of the active one. */
     Mutations.Change<ConfigGrayResponse> start(Caller caller, EntryName name, ConfigStartGrayRequest request) {
         return new Change(caller, name, false) {
             @Override
@@ -153,13 +155,12 @@ final class GrayChanges {
         if (state == null || state.record().getGrayVersion() == 0) {
             throw none(name);
         }
-        // Also put when only the rule changes, so that whoever plans a change of the entry sees that something
-        // happened.
+        // Rewrite the entry record even if only the rule changes, so that concurrent writes to the entry conflict.
         command.putReturningPrevious(name.key(RecordKind.CONFIG), state.record());
         return state.record().getGrayVersion();
     }
 
-    /** Makes the gray version the newest one. */
+    /** Makes the canary version the newest version. */
     Mutations.Change<ConfigGrayResponse> promote(Caller caller, EntryName name, ConfigEndGrayRequest request) {
         return new Change(caller, name, true) {
             @Override
@@ -189,7 +190,7 @@ final class GrayChanges {
         };
     }
 
-    /** Ends a gray release; its version stays in the history, as one that was gray. */
+    /** Aborts a canary release. Its version stays in the history, marked as a canary version. */
     Mutations.Change<ConfigGrayResponse> abort(Caller caller, EntryName name, ConfigEndGrayRequest request) {
         return new Change(caller, name, true) {
             @Override
@@ -216,7 +217,7 @@ final class GrayChanges {
         if (request.hasExpectedVersion() && request.getExpectedVersion() != actual) {
             throw new StoreException(
                     ErrorCode.VERSION_CONFLICT,
-                    "gray version of " + name + ": " + actual + " (expected: " + request.getExpectedVersion() + ")",
+                    "canary version of " + name + ": " + actual + " (expected: " + request.getExpectedVersion() + ")",
                     Map.of(
                             "entry", name.toString(),
                             "expected", String.valueOf(request.getExpectedVersion()),
@@ -226,7 +227,7 @@ final class GrayChanges {
         return state;
     }
 
-    /** The gray version with its content, from wherever it is. */
+    /** Returns the canary version with its content, from the view or from the keyspace. */
     private CompletableFuture<ConfigEntry> content(EntryState state) {
         EntryVersion gray = state.gray();
         if (gray != null && gray.held()) {
@@ -242,6 +243,6 @@ final class GrayChanges {
 
     private static StoreException none(EntryName name) {
         return new StoreException(
-                ErrorCode.GRAY_NOT_FOUND, "entry: " + name + " has no gray release (expected: one under way)");
+                ErrorCode.GRAY_NOT_FOUND, "entry: " + name + " has no canary release (expected: an active one)");
     }
 }

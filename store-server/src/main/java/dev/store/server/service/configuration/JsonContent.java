@@ -52,11 +52,11 @@ final class JsonContent {
         } catch (JsonProcessingException e) {
             throw malformed(e);
         } catch (IOException e) {
-            throw new IllegalStateException("a string cannot be read", e);
+            throw new IllegalStateException("reading from a string failed", e);
         }
     }
 
-    /** Jackson's own trees forget how numbers were written. */
+    /** Builds the tree by hand, because Jackson's trees lose the original spelling of numbers. */
     private static JsonNode value(JsonParser parser, TreeSize size, int depth) throws IOException, Content.Malformed {
         size.add();
         TreeSize.depth(depth);
@@ -85,13 +85,16 @@ final class JsonContent {
         };
     }
 
-    /** The tree as JSON; null if that would be longer. Little content can make a large tree, by the aliases of YAML. */
+    /**
+     * Serializes a tree; null if the JSON would exceed {@code maxBytes}. YAML aliases can expand small content into a
+     * large tree.
+     */
     static @Nullable ByteString write(JsonNode tree, int maxBytes) {
         ByteString.Output written = ByteString.newOutput();
         return writes(tree, written, maxBytes) ? written.toByteString() : null;
     }
 
-    /** Whether the tree as JSON has at most so many bytes. */
+    /** Whether the tree's JSON has at most {@code maxBytes}. */
     static boolean fits(JsonNode tree, int maxBytes) {
         return writes(tree, OutputStream.nullOutputStream(), maxBytes);
     }
@@ -103,7 +106,7 @@ final class JsonContent {
         } catch (TooLong e) {
             return false;
         } catch (IOException e) {
-            throw new IllegalStateException("a tree that was read cannot be written", e);
+            throw new IllegalStateException("a parsed tree cannot be serialized", e);
         }
     }
 
@@ -111,7 +114,7 @@ final class JsonContent {
         private static final long serialVersionUID = 1L;
     }
 
-    /** Ends the writing at the first byte too many. */
+    /** A stream that fails as soon as the byte limit is exceeded. */
     private static final class Bounded extends FilterOutputStream {
         private int left;
 

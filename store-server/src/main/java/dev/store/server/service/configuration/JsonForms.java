@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class JsonForms {
     private static final long HELD_BYTES = 16L << 20;
 
-    /** The checksum stands for the content, whichever entry and version it belongs to. */
+    /** The cache key. The checksum identifies the content, regardless of entry and version. */
     private record Form(ConfigType type, ByteString checksum, boolean documents) {}
 
     private final long maxHeldBytes;
@@ -33,7 +33,7 @@ final class JsonForms {
         this.maxHeldBytes = maxHeldBytes;
     }
 
-    /** The entry with its content as JSON too, where it has the shape of a tree, or of several, that is not too large. */
+    /** Adds the JSON form of the content to an entry, if the content is structured and the JSON is not too large. */
     ConfigEntry with(ConfigEntry entry) {
         if (entry.getDeleted() || entry.getType() == ConfigType.CONFIG_TYPE_TEXT) {
             return entry;
@@ -58,7 +58,7 @@ final class JsonForms {
         return json;
     }
 
-    /** The content as JSON; empty if it has none. */
+    /** Converts content to JSON; empty if it has no JSON form. */
     static ByteString of(ConfigEntry entry) {
         JsonNode tree = Content.treeIfAny(entry.getType(), entry.getContent());
         ByteString json = tree == null ? null : JsonContent.write(tree, Limits.CONFIG_TREE_BYTES);
@@ -89,7 +89,7 @@ final class JsonForms {
         }
     }
 
-    /** An empty one is remembered too, and takes its place in the map. */
+    /** Includes the overhead of a map entry, because empty results are cached too. */
     private static long bytes(ByteString json) {
         return json.size() + 256L;
     }

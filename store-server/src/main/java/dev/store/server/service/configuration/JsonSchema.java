@@ -26,8 +26,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A compiled JSON Schema. Nothing outside of the schema is ever read: references lead within it. Patterns are those of
- * RE2, which take linear time.
+ * A compiled JSON Schema. References must point inside the schema, so no file or URL is ever read. Patterns use RE2,
+ * which runs in linear time.
  */
 final class JsonSchema {
     /** The most violations that are reported. */
@@ -36,7 +36,7 @@ final class JsonSchema {
     private static final Set<String> REFERENCES = Set.of("$ref", "$dynamicRef", "$recursiveRef");
     private static final RegularExpressionFactory RE2 = JsonSchema::pattern;
 
-    /** One place in a content that the schema forbids: a JSON pointer, and why. */
+    /** A schema violation: a JSON pointer into the content, and the reason. */
     record Violation(String path, String reason) {}
 
     private static final class Enough extends RuntimeException {
@@ -66,7 +66,7 @@ final class JsonSchema {
         this.schema = schema;
     }
 
-    /** Compiles a schema; SCHEMA_MALFORMED if it is none. */
+    /** Compiles a schema. Fails with {@code SCHEMA_MALFORMED} if it is invalid. */
     static JsonSchema compile(ByteString text) {
         JsonNode node;
         try {
@@ -96,7 +96,7 @@ final class JsonSchema {
             throw e;
         } catch (RuntimeException | StackOverflowError e) {
             throw malformed(": " + ConfigRequests.shown(String.valueOf(e.getMessage())) + " (expected: a schema of "
-                    + version.getDialectId() + " whose references lead to parts of it)");
+                    + version.getDialectId() + " whose references resolve within it)");
         }
     }
 
@@ -108,7 +108,7 @@ final class JsonSchema {
             try {
                 schema.validate(content, (ExecutionContext context) -> context.setErrors(found));
             } catch (Enough e) {
-                // What was found until here says enough.
+                // Report the violations found so far.
             }
             for (Error error : found.subList(0, Math.min(found.size(), MAX_VIOLATIONS))) {
                 violations.add(new Violation(
@@ -133,7 +133,7 @@ final class JsonSchema {
                 .locale(Locale.ROOT)
                 .regularExpressionFactory(RE2)
                 .build();
-        // One registry for each schema: what a schema names itself must not be seen by another.
+        // Each schema has its own registry, so that the ids it defines are invisible to other schemas.
         return SchemaRegistry.withDefaultDialect(version, builder -> builder.schemaRegistryConfig(config)
                 .schemaLoader(loader -> loader.block(iri -> !iri.toString().contains("json-schema.org/"))));
     }
@@ -146,7 +146,7 @@ final class JsonSchema {
         String id = named.asText();
         return SpecificationVersion.fromDialectId(id)
                 .or(() -> SpecificationVersion.fromDialectId(id + "#"))
-                // Old drafts are named with http, newer habits say https.
+                // The ids of old drafts use http, but users often write https.
                 .or(() -> SpecificationVersion.fromDialectId(id.replaceFirst("^https:", "http:")))
                 .orElseThrow(() -> malformed(" at \"/$schema\": \"" + ConfigRequests.shown(named.asText())
                         + "\" (expected: the id of draft 2020-12, 2019-09, 7, 6 or 4)"));
@@ -182,7 +182,7 @@ final class JsonSchema {
             return text -> pattern.matcher(text).find();
         } catch (PatternSyntaxException e) {
             throw malformed(": pattern \"" + ConfigRequests.shown(regex) + "\": " + e.getDescription()
-                    + " (expected: an expression of RE2)");
+                    + " (expected: an RE2 regular expression)");
         }
     }
 

@@ -29,21 +29,23 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates a new version of an entry before publication, and selects the old versions that retention deletes. */
 final class Judge {
-    /** Versions that one change of an entry removes at most, so that it stays small after retention was shortened. */
+    /** One write deletes at most this many old versions, so that it stays small after the retention was shortened. */
     private static final int MAX_FORGOTTEN = 100;
 
     private final ConfigView view;
     private final Gate gate;
     private final Map<String, ContentRule> rules;
 
-    /** @param rules for groups whose contents mean something to members */
+    /**
+     * @param rules extra validation for groups whose content the server interprets
+     */
     Judge(ConfigView view, List<ContentRule> rules, Gate gate) {
         this.gate = gate;
         this.view = view;
         this.rules = rules.stream().collect(Collectors.toUnmodifiableMap(ContentRule::group, rule -> rule));
     }
 
-    /** Refuses another newest version than the expected one; null expects any. */
+    /** Fails unless the newest version is the expected one. Null accepts any version. */
     static void expect(EntryName name, @Nullable EntryState state, @Nullable Long expected) {
         long actual = state == null ? 0 : state.newestNumber();
         if (expected != null && expected != actual) {
@@ -59,19 +61,19 @@ final class Judge {
         }
     }
 
-    /** Refuses a change of the newest version while a gray release is under way. */
+    /** Fails if the entry has an active canary release, which blocks changes to the newest version. */
     static void noGray(EntryName name, @Nullable EntryState state) {
         if (state != null && state.record().getGrayVersion() != 0) {
             throw new StoreException(
                     ErrorCode.GRAY_ACTIVE,
-                    "entry: " + name + " has a gray release, version "
+                    "entry: " + name + " has an active canary release, version "
                             + state.record().getGrayVersion() + " (expected: none; promote or abort it first)",
                     Map.of("gray_version", String.valueOf(state.record().getGrayVersion())),
                     null);
         }
     }
 
-    /** Whether checking a content may take longer than an event loop should be held up. */
+    /** Whether validating the content may take too long to run on an event loop. */
     boolean heavy(EntryName name, ConfigType type, ByteString content) {
         return (type != ConfigType.CONFIG_TYPE_TEXT && content.size() > 8 * 1024)
                 || rules.containsKey(name.group())
@@ -80,9 +82,9 @@ final class Judge {
     }
 
     /**
-     * Refuses content that is not well-formed, or that a schema or the rule of its group forbids.
+     * Rejects content that is malformed, or that violates a schema or the rule of its group.
      *
-     * @return how Spring's reading of the content differs from what a schema has checked, if it does
+     * @return a description of how Spring reads the content differently from the schema, if it does
      */
     Optional<String> content(EntryName name, ConfigType type, ByteString content) {
         AttachedSchema own = view.schema(name);
@@ -103,7 +105,8 @@ final class Judge {
             throw new StoreException(
                     ErrorCode.SCHEMA_VIOLATED,
                     "type of " + name + ": " + Content.typeName(type)
-                            + " (expected: json, yaml of one document, toml or properties, for it has a schema)",
+                            + " (expected: json, single-document yaml, toml or properties, because the"
+                                    + " entry has a schema)",
                     Map.of("path", "", "reason", "type " + Content.typeName(type)),
                     null);
         }
@@ -145,24 +148,27 @@ final class Judge {
         });
     }
 
-    /** Demands that no schema was attached since a revision that could forbid what was checked. */
+    /**
+     * Makes the command conditional on no schema having been attached in these groups since a revision. A new schema
+     * could reject the validated content.
+     */
     static void demandNoNewSchema(RecordCommand command, Iterable<EntryName> names, long revision) {
         Set<EntryName> groups = new TreeSet<>();
         names.forEach(name -> groups.add(name.wholeGroup()));
         groups.forEach(group -> command.whenNonePutAfter(group.groupPrefix(RecordKind.CONFIG_SCHEMA), revision));
     }
 
-    /** Demands that an entry is as the state says. */
+    /** Makes the command conditional on the entry being unchanged since this state. */
     static void demandUnchanged(RecordCommand command, EntryName name, @Nullable EntryState state) {
         command.whenModifiedAt(name.key(RecordKind.CONFIG), state == null ? 0 : state.modRevision());
     }
 
     /**
-     * The first version to keep when another one is made.
+     * Returns the oldest version to keep after a new version is added.
      *
-     * @param youngEnough first version that is young enough, 1 if all are
-     * @param next number of the version to be made
-     * @param spare a version that stays in any case; 0 if there is none
+     * @param youngEnough the oldest version within the maximum age; 1 if all are
+     * @param next the number of the new version
+     * @param spare a version that must be kept; 0 if there is none
      */
     long firstKept(EntryName name, @Nullable EntryState state, long youngEnough, long next, long spare) {
         ConfigPolicyRecord policy = view.policy(name);
@@ -179,7 +185,7 @@ final class Judge {
         return Math.max(before, first);
     }
 
-    /** Removes the versions that are no longer kept. */
+    /** Deletes the versions before {@code firstKept}. */
     static void forget(RecordCommand command, EntryName name, @Nullable EntryState state, long firstKept) {
         long before = state == null ? 1 : Math.max(1, state.record().getFirstKept());
         if (firstKept > before) {

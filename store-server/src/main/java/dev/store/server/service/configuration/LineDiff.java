@@ -8,15 +8,15 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The difference of two contents, line by line.
+ * A line-by-line diff of two contents.
  *
- * @param unified in unified format, empty if the contents are equal
- * @param added lines that only the newer one has
- * @param removed lines that only the older one has
+ * @param unified the diff in unified format; empty if the contents are equal
+ * @param added the number of added lines
+ * @param removed the number of removed lines
  */
 record LineDiff(String unified, int added, int removed) {
     private static final String NO_END = "\\ No newline at end of file";
-    /** Past this many lines the work of comparing could grow without bound. */
+    /** Contents with more lines in total are not compared, which bounds the cost of a diff. */
     private static final int MAX_LINES = 20_000;
 
     static LineDiff of(String fromName, String from, String toName, String to, int context) {
@@ -41,7 +41,7 @@ record LineDiff(String unified, int added, int removed) {
         List<String> unified = UnifiedDiffUtils.generateUnifiedDiff(fromName, toName, before, patch, context);
         StringBuilder text = new StringBuilder();
         for (String line : unified) {
-            // As diff writes it: not a line of either side.
+            // Like diff(1), print the marker without a +, - or space prefix.
             text.append(
                             line.regionMatches(1, NO_END, 0, NO_END.length()) && line.length() == NO_END.length() + 1
                                     ? NO_END
@@ -62,7 +62,7 @@ record LineDiff(String unified, int added, int removed) {
         if (text.endsWith("\n")) {
             return Arrays.asList(text.substring(0, text.length() - 1).split("\n", -1));
         }
-        // As in a diff of files, so that a missing last line feed is a difference that can be seen.
+        // Like diff(1), add a marker so that a missing final line feed is visible.
         return Arrays.asList((text + "\n" + NO_END).split("\n", -1));
     }
 }

@@ -13,7 +13,7 @@ import org.snakeyaml.engine.v2.events.AliasEvent;
  * otherwise merge a mapping into itself endlessly.
  */
 final class OpenAnchors {
-    /** The newest collection that an anchor names; an anchor may be given again. */
+    /** The most recent collection for each anchor. YAML allows an anchor to be redefined. */
     private final Map<Anchor, Integer> named = new HashMap<>();
 
     private final Deque<Integer> open = new ArrayDeque<>();
@@ -37,7 +37,7 @@ final class OpenAnchors {
     void alias(AliasEvent alias) throws Content.Malformed {
         Integer number = named.get(alias.getAlias());
         if (number != null && open.contains(number)) {
-            String reason = "*" + alias.getAlias() + " stands within what it names";
+            String reason = "*" + alias.getAlias() + " is used inside the collection that it refers to";
             throw alias.getStartMark()
                     .map(at -> new Content.Malformed(reason, at.getLine() + 1, at.getColumn() + 1))
                     .orElseGet(() -> new Content.Malformed(reason, 0, 0));

@@ -14,13 +14,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces placeholders in a content by values of other entries: {@code ${group/name:key}} and {@code ${group/name}}.
+ * Replaces placeholders in content with values from other entries: {@code ${group/name:key}} and {@code ${group/name}}.
  *
- * <p>Only what holds a '/' is one, so that ${HOME} of other tools stays as it is. Before a brace two dollars stand for one,
- * so $${a/b} is left as ${a/b}. Values are written as the type of the content demands, see {@link Quoting}.
+ * <p>A placeholder must contain a '/', so ${HOME} and similar variables of other tools are left alone. Two dollar signs
+ * before a brace are an escape for one, so $${a/b} becomes ${a/b}. Values are escaped for the format of the content;
+ * see {@link Quoting}.
  */
 final class Placeholders {
-    /** Most bytes of contents that one replacer remembers. */
+    /** The limit on the content that one instance caches, in bytes. */
     private static final long MAX_READ_BYTES = 4L << 20;
 
     private final String namespace;
@@ -29,7 +30,7 @@ final class Placeholders {
     private long readBytes;
     private int count;
 
-    /** A content that was read, and its tree once it was needed. */
+    /** The content of a referenced entry, and its lazily parsed tree. */
     private static final class Text {
         final ConfigEntry entry;
         final String content;
@@ -46,9 +47,9 @@ final class Placeholders {
     }
 
     /**
-     * Makes a replacer for one read.
+     * Creates a resolver for one read.
      *
-     * @param entries finds entries; null for one that does not exist
+     * @param entries looks up an entry; returns null if it does not exist
      */
     Placeholders(String namespace, Function<EntryName, @Nullable ConfigEntry> entries) {
         this.namespace = namespace;
@@ -75,7 +76,7 @@ final class Placeholders {
             while (next - dollars >= done && text.charAt(next - dollars) == '$') {
                 dollars++;
             }
-            // Two dollars stand for one; what is left over begins a placeholder.
+            // Each pair of dollar signs becomes one. An unpaired one starts a placeholder.
             result.append(text, done, next + 1 - dollars).append("$".repeat(dollars / 2));
             int end = dollars % 2 == 0 ? -1 : text.indexOf('}', next + 2);
             String reference = end < 0 ? "" : text.substring(next + 2, end);
@@ -98,12 +99,13 @@ final class Placeholders {
         String written = quoting.write(start, end, value(reference, way));
         if (written == null) {
             throw unresolved("placeholder: ${" + reference + "} in " + way.get(way.size() - 1)
-                    + ": its value cannot stand there as it is (expected: the placeholder between double quotes)");
+                    + ": its value cannot be inserted safely at this position (expected: the placeholder"
+                            + " in double quotes)");
         }
         return written;
     }
 
-    /** Whether the text before the key looks like the name of an entry at all. */
+    /** Whether the text before the key has the form of an entry name. */
     private static boolean isReference(String reference) {
         int colon = reference.indexOf(':');
         String entry = colon < 0 ? reference : reference.substring(0, colon);
@@ -124,7 +126,7 @@ final class Placeholders {
             throw unresolved("placeholders: more than " + Limits.CONFIG_PLACEHOLDERS + " (expected: fewer)");
         }
         if (way.contains(reference)) {
-            throw unresolved("placeholder: ${" + reference + "} leads back to itself: "
+            throw unresolved("placeholder: ${" + reference + "} refers to itself: "
                     + String.join(" -> ", way.subList(way.indexOf(reference), way.size())) + " -> " + reference
                     + " (expected: no cycle)");
         }
@@ -157,11 +159,11 @@ final class Placeholders {
         ConfigEntry found = entries.apply(name);
         if (found == null) {
             throw unresolved("placeholder: ${" + reference + "} in " + way.get(way.size() - 1)
-                    + " (expected: an entry that exists)");
+                    + " (expected: an existing entry)");
         }
         readBytes += found.getContent().size();
         if (readBytes > MAX_READ_BYTES) {
-            // Read again if need be: a thousand large contents, and their trees, would not fit.
+            // Evict everything and reread on demand: a thousand large contents and their trees would not fit in memory.
             read.clear();
             readBytes = found.getContent().size();
         }
@@ -199,8 +201,8 @@ final class Placeholders {
     }
 
     private static StoreException tooLong() {
-        return unresolved("content with placeholders replaced: more than " + Limits.VALUE_BYTES
-                + " characters (expected: at most that)");
+        return unresolved("content after replacing placeholders: more than " + Limits.VALUE_BYTES
+                + " characters (expected: fewer)");
     }
 
     private static StoreException unresolved(String message) {

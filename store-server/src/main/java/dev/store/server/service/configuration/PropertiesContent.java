@@ -8,7 +8,7 @@ import java.io.StringReader;
 import java.util.Properties;
 import java.util.TreeSet;
 
-/** Java properties, as one flat object of strings. */
+/** Parses Java properties into a flat JSON object of strings. */
 final class PropertiesContent {
     private PropertiesContent() {}
 
@@ -19,7 +19,7 @@ final class PropertiesContent {
         } catch (IllegalArgumentException e) {
             throw badEscape(text);
         } catch (IOException e) {
-            throw new IllegalStateException("a string cannot be read", e);
+            throw new IllegalStateException("reading from a string failed", e);
         }
         ObjectNode object = JsonNodeFactory.instance.objectNode();
         TreeSize size = new TreeSize();
@@ -30,7 +30,7 @@ final class PropertiesContent {
         return object;
     }
 
-    /** The only thing that the format forbids: {@code \\u} without four hexadecimal digits. */
+    /** Locates the only possible syntax error in this format: {@code \\u} without four hexadecimal digits. */
     private static Content.Malformed badEscape(String text) {
         int line = 1;
         int column = 1;

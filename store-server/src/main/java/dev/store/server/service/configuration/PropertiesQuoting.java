@@ -23,7 +23,7 @@ final class PropertiesQuoting implements Quoting {
         }
         ConfigType included = value.wholeOf();
         if (included != null && before.isEmpty() && restOfLine(end).isBlank()) {
-            // Alone on its line: the lines of the other entry.
+            // A placeholder alone on its line includes the lines of the other entry.
             return value.text();
         }
         int separator = separator(before);
@@ -31,7 +31,7 @@ final class PropertiesQuoting implements Quoting {
         return escaped(value.text(), separator < 0, first);
     }
 
-    /** Where the logical line begins: one that ends with an odd number of backslashes goes on. */
+    /** The start of the logical line. A line that ends with an odd number of backslashes continues on the next one. */
     private int lineStart(int at) {
         int start = at;
         while (start > 0) {

@@ -9,25 +9,26 @@ import org.jspecify.annotations.Nullable;
  */
 interface Quoting {
     /**
-     * What a placeholder stands for.
+     * The value of a placeholder.
      *
      * @param text the value
-     * @param wholeOf the type of the entry if it is its whole content; null for the value of a key
+     * @param wholeOf the type of the referenced entry if the value is its whole content; null if it is the value of a
+     *     key
      */
     record Value(String text, @Nullable ConfigType wholeOf) {}
 
     /**
-     * The value as it is to be written; null if it cannot stand there.
+     * Returns the escaped value, or null if it cannot be represented at this position.
      *
-     * @param start where the placeholder begins
-     * @param end where the text after it begins
+     * @param start the offset of the placeholder
+     * @param end the offset just after the placeholder
      */
     @Nullable
     String write(int start, int end, Value value);
 
     static Quoting of(ConfigType type, String content) {
         return switch (type) {
-            // Outside of strings there are none, or the content would not be well-formed.
+            // In well-formed JSON, a placeholder can only be inside a string.
             case CONFIG_TYPE_JSON -> (start, end, value) -> escaped(value.text);
             case CONFIG_TYPE_YAML -> YamlQuoting.of(content);
             case CONFIG_TYPE_TOML -> new TomlQuoting(content);
@@ -37,7 +38,7 @@ interface Quoting {
         };
     }
 
-    /** A text as it stands between double quotes in JSON, TOML and YAML alike. */
+    /** Escapes a string for use in double quotes. The result is valid in JSON, TOML and YAML. */
     static String escaped(String text) {
         StringBuilder result = new StringBuilder(text.length() + 16);
         for (int i = 0; i < text.length(); i++) {
@@ -63,12 +64,12 @@ interface Quoting {
         return Character.isISOControl(c) || c == '\u2028' || c == '\u2029' || c == '\ufeff' || c >= '\ufffe';
     }
 
-    /** Whether a text has nothing but what can be seen, tabs and, if they are allowed, line feeds. */
+    /** Whether a string has only printable characters, tabs and, if allowed, line feeds. */
     static boolean printable(String text, boolean lineFeeds) {
         return text.chars().noneMatch(c -> unprintable((char) c) && c != '\t' && !(lineFeeds && c == '\n'));
     }
 
-    /** A text for a comment, which must not end before its line does. */
+    /** Replaces line breaks with spaces, so that a value cannot break out of a comment. */
     static String oneLine(String text) {
         return text.replaceAll("\\R", " ");
     }

@@ -31,18 +31,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 
-/** The publication of entries as one transaction. */
+/** Publishes one or more entries in a single transaction. */
 final class Release implements Mutations.Change<ConfigPublishResponse> {
     /**
-     * What is published.
+     * A request to publish.
      *
      * @param drafts the entries
-     * @param cause how the versions come to be
+     * @param cause the operation that creates the versions
      * @param fromVersion for a rollback, the version that the content comes from
-     * @param author who, as the publisher says
-     * @param comment why, as the publisher says
-     * @param by who asks, and where
-     * @param force make a version also where nothing changes
+     * @param author the author that the publisher states
+     * @param comment the publisher's comment
+     * @param by the caller, which also gives the namespace
+     * @param force whether to create a version even if nothing changes
      */
     record Order(
             List<Item> drafts,
@@ -85,7 +85,7 @@ final class Release implements Mutations.Change<ConfigPublishResponse> {
         return parts.judge().heavy(item.name, type, item.draft.getContent());
     }
 
-    /** The version that a draft may keep something of; null if there is none. */
+    /** The current version, from which a draft may inherit metadata; null if there is none. */
     private static @Nullable ConfigEntry kept(@Nullable EntryState state) {
         return state != null && state.newest() != null && state.exists()
                 ? state.newest().entry()
@@ -146,7 +146,7 @@ final class Release implements Mutations.Change<ConfigPublishResponse> {
         Judge.forget(command, name, state, firstKept);
     }
 
-    /** The version that would be made; fails if it must not be. */
+    /** Builds the next version. Fails on a version conflict, an active canary release or invalid content. */
     ConfigEntry next(Item item, @Nullable EntryState state) {
         ConfigDraft draft = item.draft;
         Judge.expect(item.name, state, draft.hasExpectedVersion() ? draft.getExpectedVersion() : null);
@@ -154,7 +154,7 @@ final class Release implements Mutations.Change<ConfigPublishResponse> {
         return version(item, state, order);
     }
 
-    /** The version that would be made of a draft; fails if its content must not be. */
+    /** Builds a version from a draft. Fails if the content is invalid. */
     ConfigEntry version(Item item, @Nullable EntryState state, Order from) {
         ConfigDraft draft = item.draft;
         ConfigEntry.Builder next = ConfigEntry.newBuilder()
@@ -228,8 +228,8 @@ final class Release implements Mutations.Change<ConfigPublishResponse> {
     }
 
     /**
-     * What a transaction did to the entries that it read at its end. Everything comes from the result, so that a kept one
-     * can be read too.
+     * Derives the outcome for each entry from the reads at the end of the transaction. It uses only the result, so it
+     * also works on the stored result of an idempotent retry.
      */
     static List<ConfigOutcome> outcomes(CommandResult result) {
         Map<ByteString, KeyValue> previous = new HashMap<>();
@@ -272,7 +272,7 @@ final class Release implements Mutations.Change<ConfigPublishResponse> {
             content.asReadOnlyByteBufferList().forEach(digest::update);
             return ByteString.copyFrom(digest.digest());
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException("every JDK must support SHA-256", e);
         }
     }
 }

@@ -44,8 +44,8 @@ final class Retentions {
                         .build();
             }
         });
-        // A publication takes the retention from the view without a condition on it, so the caller's next one must find
-        // it there.
+        // A publication reads the retention from the view without a transaction condition, so wait until the view has
+        // it.
         return stored.thenCompose(response ->
                 parts.mutations().awaitViews(response.getHeader().getRevision()).thenApply(shown -> response));
     }

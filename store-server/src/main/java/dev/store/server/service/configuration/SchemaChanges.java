@@ -126,7 +126,7 @@ final class SchemaChanges {
             JsonNode tree = Content.treeIfAny(entry.getType(), entry.getContent());
             List<JsonSchema.Violation> found = tree == null
                     ? List.of(new JsonSchema.Violation(
-                            "", "type " + Content.typeName(entry.getType()) + " cannot be held against a schema"))
+                            "", "type " + Content.typeName(entry.getType()) + " cannot be validated against a schema"))
                     : schema.violations(tree);
             Optional<String> difference = tree != null && found.isEmpty()
                     ? SpringReading.difference(entry.getType(), entry.getContent(), tree)
@@ -164,7 +164,8 @@ final class SchemaChanges {
                 ErrorCode.SCHEMA_VIOLATED,
                 "content of " + first.getKey().getGroup() + "/" + first.getKey().getName() + " version "
                         + first.getVersion() + " at \"" + first.getPath() + "\": " + first.getReason() + more
-                        + " (expected: present contents that satisfy the schema; see them all with a dry run, or force)",
+                        + " (expected: existing content that satisfies the schema; use a dry run to list"
+                                + " all violations, or force to attach it anyway)",
                 Map.of("path", first.getPath(), "reason", first.getReason()),
                 null);
     }
@@ -214,7 +215,7 @@ final class SchemaChanges {
                 if (bytes > Limits.RESULT_BYTES) {
                     throw new StoreException(
                             ErrorCode.RESULT_TOO_LARGE,
-                            "schemas: more than " + Limits.RESULT_BYTES + " bytes (expected: ask for one group)");
+                            "schemas: more than " + Limits.RESULT_BYTES + " bytes (expected: fewer; list one group at a time)");
                 }
                 response.addSchemas(shape);
             }

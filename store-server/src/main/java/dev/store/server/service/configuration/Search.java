@@ -27,7 +27,7 @@ final class Search {
     private final Predicate<String> matches;
     private final LongSupplier nanoClock;
 
-    /** Checks the request. */
+    /** Validates the request. */
     Search(ConfigSearchRequest request, LongSupplier nanoClock) {
         this.request = request;
         this.nanoClock = nanoClock;
@@ -39,7 +39,7 @@ final class Search {
         ConfigRequests.text("pattern", request.getPattern());
         if (request.getAfterLine() < 0 || (request.getAfterLine() > 0 && !request.hasAfter())) {
             throw ConfigRequests.invalid(
-                    "after_line", String.valueOf(request.getAfterLine()), "0, or the last line of the page before");
+                    "after_line", String.valueOf(request.getAfterLine()), "0, or the last line of the previous page");
         }
         matches = predicate(request);
     }
@@ -59,7 +59,7 @@ final class Search {
             return line -> pattern.matcher(line).find();
         } catch (PatternSyntaxException e) {
             throw ConfigRequests.invalid(
-                    "pattern", request.getPattern(), "an expression of RE2: " + e.getDescription());
+                    "pattern", request.getPattern(), "an RE2 regular expression: " + e.getDescription());
         }
     }
 
@@ -88,7 +88,7 @@ final class Search {
             this.stored = stored;
         }
 
-        /** Looks at the rest of the entry that the page before had no room for; false if this one has none either. */
+        /** Resumes the entry at which the previous page stopped. Returns false if this page fills up too. */
         boolean goOn(EntryName name) {
             return stored.find(name)
                     .map(record -> look(name, record, request.getAfterLine()))
@@ -115,7 +115,7 @@ final class Search {
                 next = entry == null ? 0 : look(entry, afterLine, found);
             }
             if (next > 0 && answer.getMatchesCount() > 0) {
-                // The next page begins with this entry.
+                // The next page starts with this entry.
                 answer.setMore(true);
                 return false;
             }
@@ -127,7 +127,7 @@ final class Search {
             return next == 0;
         }
 
-        /** Gathers what matches; gives the first line that there was no room for, or 0. */
+        /** Collects the matching lines. Returns the first matching line that did not fit into the page, or 0. */
         private int look(ConfigEntry entry, int afterLine, List<ConfigMatch> found) {
             bytes += entry.getSizeBytes();
             int number = 0;

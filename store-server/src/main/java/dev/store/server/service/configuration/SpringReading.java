@@ -48,7 +48,7 @@ final class SpringReading {
         }
     }
 
-    /** Returns whether a text means the same as an unquoted scalar in both versions of YAML. */
+    /** Returns whether an unquoted scalar has the same meaning in YAML 1.1 and 1.2. */
     static boolean isUnambiguous(String text) {
         try {
             return isSame(YamlScalars.plain(text), Yaml11.plain(text));
@@ -57,7 +57,7 @@ final class SpringReading {
         }
     }
 
-    /** What the next node of a YAML stream is. */
+    /** The role of the next node in a YAML stream. */
     private enum Position {
         KEY,
         VALUE,

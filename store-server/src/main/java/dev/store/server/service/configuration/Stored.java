@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
 /** Reads configuration from one keyspace view: old versions, and content that the in-memory view does not hold. */
 final class Stored {
     private final KeyspaceView view;
-    /** 0 for the view's own. */
+    /** The revision to read at; 0 means the view's revision. */
     private final long revision;
 
     Stored(KeyspaceView view) {
         this(view, 0);
     }
 
-    /** All of it as it was at a revision; 0 means the view's own. */
+    /** Reads at a past revision; 0 means the view's revision. */
     Stored(KeyspaceView view, long revision) {
         this.view = view;
         this.revision = revision;
@@ -40,7 +40,7 @@ final class Stored {
         return revision == 0 ? view.revision() : revision;
     }
 
-    /** Where an entry stands; CONFIG_NOT_FOUND if there never was one. */
+    /** The record of an entry. Fails with {@code CONFIG_NOT_FOUND} if the entry has never existed. */
     ConfigRecord entry(EntryName name) {
         return find(name).orElseThrow(() -> notFound(name));
     }
@@ -49,7 +49,7 @@ final class Stored {
         return row(name, name.key(RecordKind.CONFIG)).map(row -> parse(name, row));
     }
 
-    /** A version; VERSION_NOT_FOUND if it never was or is no longer kept. */
+    /** A version of an entry. Fails with {@code VERSION_NOT_FOUND} if it never existed or was deleted by retention. */
     ConfigEntry version(EntryName name, long number) {
         return findVersion(name, number).orElseThrow(() -> versionNotFound(name, number));
     }
@@ -59,7 +59,7 @@ final class Stored {
                 .map(row -> EntryVersion.read(name, number, row).entry());
     }
 
-    /** The number of the last version before another one that was ever the newest; 0 if none is kept. */
+    /** The number of the last non-canary version before {@code number}; 0 if none is retained. */
     long inForceBefore(EntryName name, ConfigRecord record, long number) {
         VersionNumbers numbers = VersionNumbers.of(record);
         long before = numbers.before(number, 1);
@@ -73,7 +73,7 @@ final class Stored {
         return 0;
     }
 
-    /** The number of the version that an instance is meant to see; 0 if the entry does not exist for it. */
+    /** The number of the version that an instance should get; 0 if the entry does not exist for it. */
     long meantFor(EntryName name, ConfigRecord record, Instance instance) {
         if (record.getGrayVersion() != 0) {
             Optional<KeyRecord> row = row(name, name.key(RecordKind.CONFIG_GRAY));
@@ -87,14 +87,17 @@ final class Stored {
         return record.getDeleted() ? 0 : record.getNewestVersion();
     }
 
-    /** Gives the versions of an entry from one number to another, both included, in rising order, until told to stop. */
+    /** Scans an inclusive range of versions in ascending order, until the reader returns false. */
     void versions(EntryName name, long from, long to, BiPredicate<Long, KeyRecord> reader) {
         scan(name.namespace(), name.versionKey(from), name.versionKey(to + 1), (key, row) -> {
             return reader.test(RecordKey.number(key), row);
         });
     }
 
-    /** Gives the entries of a group (all groups if it is empty) after one, in order, until told to stop. */
+    /**
+     * Scans the entries of a group that follow {@code after}, until the reader returns false. An empty group means all
+     * groups.
+     */
     void entries(
             String namespace, String group, @Nullable EntryName after, BiPredicate<EntryName, ConfigRecord> reader) {
         ByteString prefix = group.isEmpty() ? RecordKey.of(RecordKind.CONFIG) : RecordKey.of(RecordKind.CONFIG, group);
@@ -142,15 +145,15 @@ final class Stored {
         }
     }
 
-    /** Records are written by members only, so one that cannot be read is a defect. */
+    /** Only members write records, so a record that cannot be parsed is a bug. */
     static IllegalStateException broken(EntryName name, InvalidProtocolBufferException cause) {
-        return new IllegalStateException("a record of configuration entry " + name + " cannot be read", cause);
+        return new IllegalStateException("a record of configuration entry " + name + " cannot be parsed", cause);
     }
 
     static StoreException notFound(EntryName name) {
         return new StoreException(
                 ErrorCode.CONFIG_NOT_FOUND,
-                "entry: " + name + " (expected: an entry of namespace " + name.namespace() + ")");
+                "entry: " + name + " (expected: an existing entry in namespace " + name.namespace() + ")");
     }
 
     private StoreException versionNotFound(EntryName name, long number) {
@@ -158,7 +161,7 @@ final class Stored {
         return new StoreException(
                 ErrorCode.VERSION_NOT_FOUND,
                 "version: " + number + " of " + name + " (expected: " + Math.max(1, record.getFirstKept()) + " to "
-                        + record.getLastVersion() + ", the versions that are kept)",
+                        + record.getLastVersion() + ", the retained versions)",
                 Map.of("first_kept", String.valueOf(Math.max(1, record.getFirstKept()))),
                 null);
     }

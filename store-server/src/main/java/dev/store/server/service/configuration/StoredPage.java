@@ -7,7 +7,7 @@ import dev.store.api.v1.ConfigListResponse;
 import dev.store.raft.v1.ConfigRecord;
 import org.jspecify.annotations.Nullable;
 
-/** A page of entries as the keyspace holds them: of an earlier revision, or with their contents. */
+/** Reads a page of entries from the keyspace. It serves lists at a past revision and lists with content. */
 final class StoredPage {
     private final ConfigListRequest request;
     private final EntryName first;
@@ -31,7 +31,7 @@ final class StoredPage {
         return page;
     }
 
-    /** Adds an entry if it is wanted; false if there is no room for it. */
+    /** Adds an entry if it matches the request. Returns false if the page is full. */
     private boolean add(ConfigListResponse.Builder page, Stored stored, EntryName name, ConfigRecord record) {
         if (record.getNewestVersion() == 0 || (record.getDeleted() && !request.getDeleted())) {
             return true;

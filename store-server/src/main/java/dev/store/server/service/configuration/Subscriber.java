@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class Subscriber {
-    /** Changes of one revision that this subscriber follows. */
+    /** The subscribed entries that one revision changed. */
     record Batch(long revision, List<EntryState> states) {}
 
     private record Running(long version, long atMs, String failure) {}
@@ -45,11 +45,11 @@ final class Subscriber {
     private final Map<EntryName, Long> known = new HashMap<>();
 
     /**
-     * Makes a subscriber; it gets nothing before it was added to the {@link Subscriptions}.
+     * Creates a subscriber. It receives nothing until it is added to {@link Subscriptions}.
      *
-     * @param subscription what it wants; it was checked
-     * @param onWork is run when something waits for it, on the thread of the feed
-     * @param onStop is run when the node stops
+     * @param subscription the validated request
+     * @param onWork runs on the feed thread when a change is queued
+     * @param onStop runs when the node stops
      */
     Subscriber(Caller caller, ConfigSubscription subscription, Runnable onWork, Runnable onStop) {
         this.namespace = caller.namespace();
@@ -104,8 +104,9 @@ final class Subscriber {
     }
 
     /**
-     * The states of everything that it follows, as the view shows them, and of what it knows although that never was: a
-     * deleted entry leaves a trace, but one that was made after the backup that a cluster was restored from does not.
+     * The current states of all subscribed entries. It includes an empty state for each entry that the subscriber knows
+     * but the view does not. A deleted entry leaves a tombstone, but an entry that was lost by restoring an older
+     * backup leaves nothing.
      */
     List<EntryState> present(ConfigView view) {
         List<EntryState> states = new ArrayList<>();
@@ -132,7 +133,7 @@ final class Subscriber {
         return states;
     }
 
-    /** Whether it has versions, from another member, that the view does not show to have ever been. */
+    /** Whether the subscriber has versions, received from another member, that this view has not seen. */
     boolean isAheadOf(ConfigView view) {
         for (Map.Entry<EntryName, Long> version : known.entrySet()) {
             EntryState state = view.entry(version.getKey());
@@ -143,7 +144,7 @@ final class Subscriber {
         return false;
     }
 
-    /** The version that was last sent, or that it said at the begin that it has; null if none. */
+    /** The version that was last sent, or else the one that the subscriber reported at the start; null if none. */
     @Nullable
     Long has(EntryName name) {
         Long version = sent.get(name);
@@ -167,7 +168,7 @@ final class Subscriber {
         onWork.run();
     }
 
-    /** The state of the member jumped: what was missed is not known. */
+    /** Marks the subscriber as lagged, because an unknown number of changes was skipped. */
     void jumped() {
         synchronized (waiting) {
             waiting.clear();
@@ -176,7 +177,7 @@ final class Subscriber {
         onWork.run();
     }
 
-    /** The next changes; null if none wait. */
+    /** The next queued changes; null if there are none. */
     @Nullable
     Batch next() {
         synchronized (waiting) {
@@ -184,7 +185,7 @@ final class Subscriber {
         }
     }
 
-    /** Whether changes were dropped since this was last asked. */
+    /** Returns and clears the flag that says that changes were dropped. */
     boolean takeLagged() {
         synchronized (waiting) {
             boolean was = lagged;
@@ -203,7 +204,7 @@ final class Subscriber {
                         : new Running(before == null ? 0 : before.version, atMs, ack.getFailure()));
     }
 
-    /** Of how many entries it last said that it runs a version, or that it could not take one over. */
+    /** The number of entries whose last acknowledgement reported a failure, or success if {@code failed} is false. */
     long receipts(boolean failed) {
         return running.values().stream()
                 .filter(run -> run.failure.isEmpty() != failed)

@@ -22,7 +22,10 @@ record SubscriberParts(
         JsonForms json,
         LongSupplier clock,
         Quotas quotas) {
-    /** Most bytes of old versions that one subscriber is sent of one entry before it is told of a gap instead. */
+    /**
+     * The limit on the old versions of one entry that are replayed to a subscriber, in bytes. Beyond it, the subscriber
+     * gets a gap.
+     */
     private static final long MAX_HISTORY_BYTES = 4L << 20;
 
     /** How long a new subscriber waits for a majority. Well below the time after which the Java client starts from its cache. */
@@ -39,7 +42,7 @@ record SubscriberParts(
                 .thenCompose(caughtUp -> records.fresh(serializable(revision)));
     }
 
-    /** Completes once the view shows all that was acknowledged before the call. */
+    /** Completes once the view shows every write that was acknowledged before the call. */
     CompletableFuture<Long> newest() {
         return records.fresh(ReadOptions.getDefaultInstance());
     }
@@ -47,12 +50,12 @@ record SubscriberParts(
     /**
      * Old versions of an entry.
      *
-     * @param entries in order, the one that is meant now last; empty if that one is no longer kept
-     * @param gap whether versions between are no longer kept, or too large together
+     * @param entries the versions in order, with the target version last; empty if that one is no longer retained
+     * @param gap whether the versions in between are no longer retained, or too large in total
      */
     record History(List<ConfigEntry> entries, boolean gap) {}
 
-    /** The versions that a plan wants to be sent, which are not in memory. */
+    /** Reads the versions of a delivery plan that are not in memory. */
     CompletableFuture<History> history(EntryName name, DeliveryPlan plan, long revision) {
         return records.reads().large(serializable(revision), view -> {
             Stored stored = new Stored(view);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Subscriptions implements ConfigView.Listener {
     private final Map<EntryName, Set<Subscriber>> byEntry = new ConcurrentHashMap<>();
-    /** Key: namespace and group, with an empty name; for a whole namespace with an empty group too. */
+    /** Keyed by namespace and group, with an empty name. For a whole namespace, the group is empty too. */
     private final Map<EntryName, Set<Subscriber>> byGroup = new ConcurrentHashMap<>();
 
     private final Set<Subscriber> all = ConcurrentHashMap.newKeySet();
@@ -34,7 +34,7 @@ final class Subscriptions implements ConfigView.Listener {
         this.most = most;
     }
 
-    /** Takes a subscriber in; OVERLOADED if there are too many. */
+    /** Adds a subscriber. Fails with {@code OVERLOADED} if there are too many. */
     void add(Subscriber subscriber) {
         if (all.size() >= most) {
             throw new StoreException(
@@ -72,7 +72,7 @@ final class Subscriptions implements ConfigView.Listener {
             return;
         }
         if (states.size() == 1) {
-            // The usual case: one list for all.
+            // In the common case of one changed entry, all subscribers share the list.
             followers(states.get(0).name()).forEach(subscriber -> subscriber.offer(revision, states));
             return;
         }
@@ -102,7 +102,7 @@ final class Subscriptions implements ConfigView.Listener {
         return union;
     }
 
-    /** What the subscribers of an entry are known to run. */
+    /** The rollout status of an entry for this member's subscribers. */
     List<ConfigReceipt> receipts(EntryName name, @Nullable EntryState state, String member) {
         List<ConfigReceipt> receipts = new ArrayList<>();
         for (Subscriber subscriber : followers(name)) {
@@ -117,7 +117,7 @@ final class Subscriptions implements ConfigView.Listener {
         return receipts;
     }
 
-    /** How many follow entries here, and whether they could take over what they were sent. */
+    /** Reports the number of subscribers, and how many of their entries were applied or failed. */
     void measure(Figures figures) {
         long running = 0;
         long failed = 0;
@@ -126,8 +126,9 @@ final class Subscriptions implements ConfigView.Listener {
             failed += subscriber.receipts(true);
         }
         String help =
-                "Entries of which subscribers of this member have said that they run a version, or why they cannot.";
-        figures.gauge("store_config_subscribers", "Subscribers of configuration at this member.", all.size())
+                "Number of subscribed entries on this member, by the result that the subscriber last"
+                        + " acknowledged.";
+        figures.gauge("store_config_subscribers", "Number of configuration subscribers connected to this member.", all.size())
                 .gauge("store_config_receipts", help, running, "result", "running")
                 .gauge("store_config_receipts", help, failed, "result", "failed");
     }
@@ -136,7 +137,7 @@ final class Subscriptions implements ConfigView.Listener {
         return all.size();
     }
 
-    /** The node stops: ends all streams. */
+    /** Closes all streams when the node stops. */
     void stop() {
         all.forEach(Subscriber::stop);
     }

@@ -33,7 +33,7 @@ final class TomlContent {
         return written(tree);
     }
 
-    /** The parser tells values, not how they were written; what BigDecimal makes of them comes close. */
+    /** The parser does not keep the spelling of numbers, so approximate it from the BigDecimal. */
     private static JsonNode written(JsonNode node) {
         if (node instanceof ObjectNode object) {
             object.properties().forEach(field -> field.setValue(written(field.getValue())));

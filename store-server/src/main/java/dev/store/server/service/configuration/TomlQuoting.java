@@ -8,7 +8,7 @@ final class TomlQuoting implements Quoting {
 
     private final String content;
     private int position;
-    /** What ends the string or the comment that is open; empty outside of both. */
+    /** The delimiter that closes the current string or comment; empty outside of both. */
     private String open = "";
 
     TomlQuoting(String content) {

@@ -6,13 +6,13 @@ import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A place in a tree: a JSON pointer ({@code /db/hosts/0}), or a path with dots and brackets ({@code db.hosts[0]}). Names
- * that hold dots themselves, as in properties, are found where a longer name fits.
+ * Looks up a value in a tree by JSON pointer ({@code /db/hosts/0}) or by dotted path ({@code db.hosts[0]}). Names can
+ * contain dots themselves, as in properties, so the longest matching name wins.
  */
 final class TreePath {
     private TreePath() {}
 
-    /** The value at a place; null if there is none. */
+    /** The value at a path; null if there is none. */
     static @Nullable JsonNode find(JsonNode tree, String path) {
         if (path.startsWith("/")) {
             try {
@@ -35,7 +35,7 @@ final class TreePath {
             return item == null ? null : walk(item, withoutDot(path.substring(end + 1)));
         }
         if (node.isObject()) {
-            // The longest name first, so that "a.b" of properties is found as such.
+            // Try the longest name first, so that the property "a.b" is found.
             for (int end = path.length(); end > 0; end = path.lastIndexOf('.', end - 1)) {
                 JsonNode child = node.get(path.substring(0, end));
                 JsonNode found = child == null ? null : walk(child, withoutDot(path.substring(end)));
@@ -64,7 +64,10 @@ final class TreePath {
         return path.startsWith(".") ? path.substring(1) : path;
     }
 
-    /** A value as text: scalars as they are written, others as JSON; null if that would be longer. */
+    /**
+     * Converts a value to a string: a scalar as written, anything else as JSON. Returns null if the JSON exceeds
+     * {@code maxBytes}.
+     */
     static @Nullable String text(JsonNode value, int maxBytes) {
         if (value.isValueNode()) {
             return value.asText();

@@ -8,7 +8,7 @@ import java.util.ArrayDeque;
 final class TreeSize {
     private int values;
 
-    /** Takes account of one value. */
+    /** Counts one value. */
     void add() throws Content.Malformed {
         if (++values > Limits.CONFIG_CONTENT_VALUES) {
             throw new Content.Malformed("more than " + Limits.CONFIG_CONTENT_VALUES + " values", 0, 0);
@@ -17,13 +17,13 @@ final class TreeSize {
 
     static void depth(int depth) throws Content.Malformed {
         if (depth > Limits.CONFIG_CONTENT_DEPTH) {
-            throw new Content.Malformed("nested more than " + Limits.CONFIG_CONTENT_DEPTH + " deep", 0, 0);
+            throw new Content.Malformed("nested more than " + Limits.CONFIG_CONTENT_DEPTH + " levels deep", 0, 0);
         }
     }
 
     private record Placed(JsonNode node, int depth) {}
 
-    /** Checks a tree that is there already, without recursion. */
+    /** Checks an existing tree, without recursion. */
     static void check(JsonNode root) throws Content.Malformed {
         TreeSize size = new TreeSize();
         ArrayDeque<Placed> left = new ArrayDeque<>();

@@ -28,11 +28,11 @@ final class VersionNumbers {
     static long next(@Nullable EntryState state, ClusterIncarnation incarnation) {
         long last = state == null ? 0 : state.record().getLastVersion();
         boolean restored = (state == null ? 0 : state.modRevision()) < incarnation.firstRevision();
-        // Each version takes a revision, so no number that was given before is as high as the first revision.
+        // Each version uses a revision, so all earlier version numbers are below the incarnation's first revision.
         return restored ? Math.max(last + 1, incarnation.firstRevision()) : last + 1;
     }
 
-    /** The numbers of an entry with that of its next version. */
+    /** The version numbers of an entry after adding its next version. */
     static VersionNumbers with(@Nullable EntryState state, long next) {
         long last = state == null ? 0 : state.record().getLastVersion();
         List<ConfigLeap> leaps =
@@ -43,7 +43,7 @@ final class VersionNumbers {
         return new VersionNumbers(next, leaps);
     }
 
-    /** A record that knows of these numbers, as far as they are still kept. */
+    /** Starts an entry record with these numbers. Jumps that precede the retained versions are dropped. */
     ConfigRecord.Builder record(long firstKept) {
         ConfigRecord.Builder record =
                 ConfigRecord.newBuilder().setLastVersion(last).setFirstKept(firstKept);
@@ -51,7 +51,7 @@ final class VersionNumbers {
         return record;
     }
 
-    /** The number of the version so many versions before another one; 0 or less if there are not so many. */
+    /** The version that lies {@code versions} versions before {@code number}; 0 or less if there are not that many. */
     long before(long number, long versions) {
         long from = number;
         long found = number - versions;
@@ -65,7 +65,7 @@ final class VersionNumbers {
         return found;
     }
 
-    /** The number itself if a version can have had it, else the next one after it. */
+    /** The number itself, or the first version number after it if it lies inside a jump. */
     long atOrAfter(long number) {
         for (ConfigLeap leap : leaps) {
             if (number > leap.getBefore() && number < leap.getAfter()) {
@@ -75,7 +75,7 @@ final class VersionNumbers {
         return number;
     }
 
-    /** The number itself if a version can have had it, else the last one before it. */
+    /** The number itself, or the last version number before it if it lies inside a jump. */
     long atOrBefore(long number) {
         for (ConfigLeap leap : leaps) {
             if (number > leap.getBefore() && number < leap.getAfter()) {

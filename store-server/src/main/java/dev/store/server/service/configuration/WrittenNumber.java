@@ -14,10 +14,10 @@ import java.math.BigInteger;
 final class WrittenNumber extends BigDecimal {
     private static final long serialVersionUID = 1L;
 
-    /** Digits of one number: reading takes the square of them. */
+    /** The limit on the digits of one number. Parsing takes quadratic time. */
     static final int MAX_DIGITS = 1_000;
 
-    /** Past this, the remainder of a number of a few characters could take all memory. */
+    /** Limits the exponent. Otherwise a remainder operation on a short number could exhaust the heap. */
     private static final int MAX_SCALE = 2_000;
 
     private final String written;
@@ -28,9 +28,9 @@ final class WrittenNumber extends BigDecimal {
     }
 
     /**
-     * A number as a node.
+     * Converts a number to a JSON node.
      *
-     * @param text as JSON writes numbers, at most {@link #MAX_DIGITS} long
+     * @param text a JSON number of at most {@link #MAX_DIGITS} characters
      */
     static JsonNode of(String text) {
         if (text.indexOf('.') < 0 && text.indexOf('e') < 0 && text.indexOf('E') < 0) {
@@ -42,7 +42,7 @@ final class WrittenNumber extends BigDecimal {
                 return DecimalNode.valueOf(value);
             }
         } catch (NumberFormatException e) {
-            // An exponent beyond all that BigDecimal knows.
+            // The exponent is outside the range of BigDecimal.
         }
         return DoubleNode.valueOf(Double.parseDouble(text));
     }

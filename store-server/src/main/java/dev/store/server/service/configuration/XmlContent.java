@@ -20,7 +20,7 @@ import org.xml.sax.helpers.DefaultHandler;
 final class XmlContent {
     private XmlContent() {}
 
-    /** Where a file says how it is encoded: XML 1.0, 4.3.3. */
+    /** The encoding declaration (XML 1.0, section 4.3.3). */
     private static final Pattern DECLARED =
             Pattern.compile("<\\?xml\\s[^>]{0,200}?\\sencoding\\s*=\\s*['\"]([A-Za-z][A-Za-z0-9._-]{0,40})['\"]");
 
@@ -42,11 +42,11 @@ final class XmlContent {
                     ? reason
                     : new Content.Malformed(String.valueOf(e.getMessage()), 0, 0);
         } catch (ParserConfigurationException | IOException e) {
-            throw new IllegalStateException("the XML parser of this JDK cannot be made safe", e);
+            throw new IllegalStateException("the XML parser of this JDK cannot be configured securely", e);
         }
     }
 
-    /** Every reader would take the bytes for what the declaration says, and see other letters. */
+    /** Rejects a declared encoding that does not match the bytes, because readers would decode the wrong characters. */
     private static void declaredAsItIs(String text) throws Content.Malformed {
         Matcher declared = DECLARED.matcher(text);
         if (declared.lookingAt() && !sameBytes(text, declared.group(1))) {

@@ -12,7 +12,7 @@ final class XmlQuoting implements Quoting {
 
     private final String content;
     private int position;
-    /** What ends the part that is open; empty in text. */
+    /** The delimiter that closes the current construct; empty in character data. */
     private String open = "";
 
     XmlQuoting(String content) {
@@ -29,7 +29,7 @@ final class XmlQuoting implements Quoting {
             return DECLARATION.matcher(text).replaceFirst("");
         }
         if (text.chars().anyMatch(c -> (c < ' ' && "\t\r\n".indexOf(c) < 0) || c >= 0xfffe)) {
-            // XML has no way to say these.
+            // XML cannot represent these characters.
             return null;
         }
         return switch (open) {
@@ -53,7 +53,7 @@ final class XmlQuoting implements Quoting {
     private void advance() {
         if (!open.isEmpty() && content.startsWith(open, position)) {
             position += open.length();
-            // An attribute ends within its tag.
+            // After an attribute value, the tag is still open.
             open = open.equals("\"") || open.equals("'") ? ">" : "";
         } else if (open.isEmpty() && content.charAt(position) == '<') {
             open = content.startsWith("<!--", position)

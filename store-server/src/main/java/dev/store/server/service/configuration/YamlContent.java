@@ -20,27 +20,28 @@ import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /**
- * YAML 1.2. Read twice: as events, which need no recursion and so can be counted safely, then as nodes that become a tree.
+ * Parses YAML 1.2 in two passes. The first checks size and depth on the event stream, which needs no recursion. The
+ * second builds the tree.
  */
 final class YamlContent {
     private static final LoadSettings SETTINGS = LoadSettings.builder()
             .setLabel("content")
             .setSchema(new CoreSchema())
             .setAllowNonScalarKeys(true)
-            // What aliases stand for is counted, value by value.
+            // Aliases are limited by counting the values that they expand to.
             .setMaxAliasesForCollections(Integer.MAX_VALUE)
             .setCodePointLimit(Limits.CONFIG_CONTENT_BYTES)
             .build();
 
     private YamlContent() {}
 
-    /** The document as a tree; null if there are several. */
+    /** Parses a single document; returns null if there are several. */
     static @Nullable JsonNode parse(String text) throws Content.Malformed {
         List<JsonNode> documents = documents(text);
         return documents.size() > 1 ? null : documents.isEmpty() ? NullNode.getInstance() : documents.get(0);
     }
 
-    /** Each document as a tree. */
+    /** Parses each document into a tree. */
     static List<JsonNode> documents(String text) throws Content.Malformed {
         return documents(text, false);
     }
@@ -94,7 +95,7 @@ final class YamlContent {
                     anchors.alias((AliasEvent) event);
                 }
                 default -> {
-                    // Begin and end of streams and documents, comments.
+                    // Stream and document boundaries, and comments.
                 }
             }
         }

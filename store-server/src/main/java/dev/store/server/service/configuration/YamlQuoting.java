@@ -24,7 +24,7 @@ final class YamlQuoting implements Quoting {
             .setMaxAliasesForCollections(Integer.MAX_VALUE)
             .build();
 
-    /** A scalar that holds placeholders, from its first character to after its last. */
+    /** A scalar that contains placeholders. The start offset is inclusive and the end offset is exclusive. */
     private record Scalar(int start, int end, ScalarStyle style) {}
 
     private final String content;
@@ -34,7 +34,7 @@ final class YamlQuoting implements Quoting {
         this.content = content;
     }
 
-    /** Content that is not well-formed, which only an earlier build can have taken, is treated as text. */
+    /** Malformed content, which only an older release can have accepted, is treated as plain text. */
     static Quoting of(String content) {
         YamlQuoting quoting = new YamlQuoting(content);
         try {
@@ -77,7 +77,7 @@ final class YamlQuoting implements Quoting {
         };
     }
 
-    /** That of the first line of a block that is not empty. */
+    /** The indentation of the first non-empty line of a block scalar. */
     private String indentation(Scalar block) {
         int line = content.indexOf('\n', block.start) + 1;
         int at = line;
@@ -96,7 +96,7 @@ final class YamlQuoting implements Quoting {
             return isPlain((first ? "" : "x") + text + (last ? "" : "x")) ? text : null;
         }
         if (value.wholeOf() != null && content.strip().length() == end - start) {
-            // Nothing else is there: the content of the other entry as it is.
+            // The placeholder is the whole document, so insert the other entry's content unchanged.
             return text;
         }
         ConfigType type = value.wholeOf() == null || value.wholeOf() == ConfigType.CONFIG_TYPE_TEXT
@@ -104,14 +104,14 @@ final class YamlQuoting implements Quoting {
                 : value.wholeOf();
         JsonNode tree = Content.treeIfAny(type, ByteString.copyFromUtf8(text));
         if (tree != null && tree.isContainerNode()) {
-            // Null for one that aliases make too large.
+            // Null if alias expansion makes the tree too large.
             return TreePath.text(tree, Limits.VALUE_BYTES);
         }
         // A password such as 0123 or NO would become a number or a boolean for a parser of YAML 1.1.
         return isPlain(text) && SpringReading.isUnambiguous(text) ? text : '"' + Quoting.escaped(text) + '"';
     }
 
-    /** Whether a text needs no quotes to be read as it is. */
+    /** Whether a string parses to itself without quotes. */
     private static boolean isPlain(String text) {
         if (text.isEmpty() || !Quoting.printable(text, false)) {
             return false;
@@ -127,7 +127,7 @@ final class YamlQuoting implements Quoting {
                         }
                     }
                     case StreamStart, StreamEnd, DocumentStart, DocumentEnd -> {
-                        // Around it.
+                        // These events surround the scalar.
                     }
                     default -> {
                         return false;

@@ -17,7 +17,7 @@ final class YamlScalars {
 
     private YamlScalars() {}
 
-    /** The value of a word without quotes. */
+    /** Resolves an unquoted scalar. */
     static JsonNode plain(String text) {
         return switch (text) {
             case "", "~", "null", "Null", "NULL" -> NODES.nullNode();
@@ -30,7 +30,10 @@ final class YamlScalars {
         };
     }
 
-    /** Also keeps long texts from the patterns. A number with more digits is one only by accident, and stays text. */
+    /**
+     * Also keeps long strings away from the regular expressions. A longer run of digits is not meant as a number, and
+     * stays a string.
+     */
     private static boolean beginsAsNumber(String text) {
         return text.length() <= WrittenNumber.MAX_DIGITS && "+-.0123456789".indexOf(text.charAt(0)) >= 0;
     }
@@ -49,7 +52,7 @@ final class YamlScalars {
         if (!decimal.matches()) {
             return NODES.textNode(text);
         }
-        // As JSON writes it: without a plus, with a digit on both sides of the point.
+        // Normalize to JSON syntax: no plus sign, and a digit on both sides of the point.
         String before = decimal.group(2) == null ? "0" : decimal.group(2);
         String after = decimal.group(2) == null ? decimal.group(4) : decimal.group(3);
         String point = after.isEmpty() ? (decimal.group(5).isEmpty() ? ".0" : "") : "." + after;

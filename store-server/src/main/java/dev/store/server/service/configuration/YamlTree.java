@@ -33,7 +33,7 @@ final class YamlTree {
     private final boolean asWritten;
     private int keyBytes;
 
-    /** Counts into a size that several documents may share. */
+    /** Creates a converter. Several documents may share one size counter. */
     YamlTree(TreeSize size, boolean asWritten) {
         this.asWritten = asWritten;
         this.size = size;
@@ -45,7 +45,7 @@ final class YamlTree {
 
     private JsonNode node(Node node, int depth) throws Content.Malformed {
         size.add();
-        // Also ends a structure that contains itself.
+        // The depth limit also stops a recursive structure.
         TreeSize.depth(depth);
         if (node instanceof MappingNode mapping) {
             return object(mapping, depth);
@@ -69,7 +69,7 @@ final class YamlTree {
         if (tag.equals(Tag.BINARY)) {
             return NODES.textNode(BLANKS.matcher(text).replaceAll(""));
         }
-        // What is quoted has the tag of a text, unless it was given another one.
+        // A quoted scalar is a string unless it has another explicit tag.
         return tag.equals(Tag.STR) || (!node.isPlain() && !VALUES.contains(tag))
                 ? NODES.textNode(text)
                 : YamlScalars.plain(text);
@@ -88,7 +88,7 @@ final class YamlTree {
         return object;
     }
 
-    /** Names of JSON are texts: a key that is a structure becomes its JSON. */
+    /** JSON names are strings, so a key that is a collection is converted to its JSON text. */
     private String name(Node key, int depth) throws Content.Malformed {
         if (key instanceof ScalarNode scalar) {
             size.add();
@@ -96,14 +96,14 @@ final class YamlTree {
         }
         @Nullable ByteString json = JsonContent.write(node(key, depth), Limits.CONFIG_CONTENT_BYTES - keyBytes);
         if (json == null) {
-            throw malformed("keys that are structures, of more than " + Limits.CONFIG_CONTENT_BYTES + " bytes", key);
+            throw malformed("keys that are collections take more than " + Limits.CONFIG_CONTENT_BYTES + " bytes", key);
         }
         keyBytes += json.size();
         return json.toStringUtf8();
     }
 
     private static Content.Malformed twice(String name, Node at) {
-        return malformed("\"" + ConfigRequests.shown(name) + "\" stands twice", at);
+        return malformed("\"" + ConfigRequests.shown(name) + "\" is a duplicate key", at);
     }
 
     private static Content.Malformed malformed(String reason, Node at) {

@@ -55,7 +55,7 @@ public final class KvModule implements ServerModule {
         try {
             held = count.getAsInt() * LEASE_BYTES;
         } catch (StoreException e) {
-            // A member that is just being added has no state yet.
+            // A member that is still being added has no keyspace yet.
             held = 0;
         }
         return new MemoryUse("leases", held, Limits.LEASES * LEASE_BYTES);

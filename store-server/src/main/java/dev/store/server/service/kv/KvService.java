@@ -41,7 +41,7 @@ import io.grpc.ServerServiceDefinition;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The key-value service: validates, then proposes or reads. */
+/** The {@code store.v1.KV} service. It validates each request, then proposes a write or reads the keyspace. */
 public final class KvService implements BindableService {
     private static final Rule<RangeRequest> RANGE = Rule.read(
             AccessKind.ACCESS_KIND_KEYS,

@@ -43,9 +43,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The lease service. */
+/** The {@code store.v1.Lease} service: grants, renews, revokes and lists leases. */
 public final class LeaseService implements BindableService {
-    /** Each of them may name thousands of leases. */
+    /** The limit on keepalive requests in flight per stream. Each request can name thousands of leases. */
     private static final int KEEP_ALIVES_AT_ONCE = 16;
 
     private static final SecureRandom IDS = new SecureRandom();
@@ -156,7 +156,8 @@ public final class LeaseService implements BindableService {
         if (!request.getKeys()) {
             return CompletableFuture.completedFuture(response.build());
         }
-        // The leader answered, but the keys come from this member: it must have applied as much.
+        // The TTL came from the leader, but the keys are read locally, so this member must have applied the leader's
+        // revision.
         ReadOptions read = ReadOptions.newBuilder()
                 .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
                 .setAtLeastRevision(reply.getRevision())
@@ -189,7 +190,7 @@ public final class LeaseService implements BindableService {
     }
 
     private static long randomId() {
-        // Positive and never 0; 62 random bits do not collide.
+        // Always positive. With 62 random bits, collisions are negligible.
         return (IDS.nextLong() >>> 2) + 1;
     }
 }

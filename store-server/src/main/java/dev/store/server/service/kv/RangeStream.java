@@ -21,7 +21,10 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One streamed range: writes chunks as long as the call takes them, from a view that it holds until the end. */
+/**
+ * One streamed range read. It sends chunks while the call is writable, from a keyspace view that stays open until the
+ * stream closes.
+ */
 final class RangeStream extends AnswerStream<RangeChunk> {
     private static final int CHUNK_BYTES = 256 * 1024;
     private static final int CHUNK_ENTRIES = 2_000;
@@ -34,7 +37,7 @@ final class RangeStream extends AnswerStream<RangeChunk> {
     private volatile boolean expired;
     private volatile @Nullable ScheduledFuture<?> expiry;
 
-    // Only touched by the pump.
+    // Accessed only from work() and release(), which never run concurrently.
     private @Nullable KeyCursor cursor;
     private @Nullable ResponseHeader header;
     private long total;
@@ -51,7 +54,7 @@ final class RangeStream extends AnswerStream<RangeChunk> {
         this.headers = headers;
     }
 
-    /** Takes over the view and starts to write. */
+    /** Takes ownership of the view and starts sending. */
     void begin(KeyspaceView opened, ScheduledExecutorService timer, Duration life) {
         expiry = timer.schedule(this::expire, life.toMillis(), TimeUnit.MILLISECONDS);
         view = opened;
@@ -63,7 +66,9 @@ final class RangeStream extends AnswerStream<RangeChunk> {
         wake();
     }
 
-    /** What is being opened for a caller who has gone still comes, and is closed then. */
+    /**
+     * A view that is being opened still arrives after the caller has left, so the stream must wait for it and close it.
+     */
     @Override
     protected boolean mayBeLeft() {
         return view != null;
@@ -81,7 +86,8 @@ final class RangeStream extends AnswerStream<RangeChunk> {
         if (expired && !ended().isDone()) {
             throw new StoreException(
                     ErrorCode.STREAM_EXPIRED,
-                    "streamed range: not taken in time (expected: go on from the last key at revision "
+                    "streamed range: the client did not read it in time (expected: resume after the last"
+                            + " key at revision "
                             + opened.revision() + ")");
         }
     }

@@ -19,9 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 
-/** Starts streamed ranges, and bounds how many hold a view at a time. */
+/** Starts streamed range reads, and limits how many hold a keyspace view at a time. */
 public final class RangeStreams {
-    /** Each holds files of the storage on disk, so there is a bound. */
+    /** Limited because each open view keeps RocksDB files on disk. */
     static final int MAX_STREAMS = 256;
 
     private final Reads reads;
@@ -31,10 +31,10 @@ public final class RangeStreams {
     private final Semaphore permits = new Semaphore(MAX_STREAMS);
 
     /**
-     * Makes the place where streams start.
+     * Creates the stream factory.
      *
-     * @param timer ends streams that live too long
-     * @param life longest life of a stream
+     * @param timer closes streams that exceed their lifetime
+     * @param life the maximum lifetime of a stream
      */
     public RangeStreams(Reads reads, Headers headers, ScheduledExecutorService timer, Duration life) {
         this.reads = reads;
@@ -52,7 +52,7 @@ public final class RangeStreams {
         stream.listen();
         if (!permits.tryAcquire()) {
             throw new StoreException(
-                    ErrorCode.OVERLOADED, "streamed ranges: " + MAX_STREAMS + " (expected: fewer, try again later)");
+                    ErrorCode.OVERLOADED, "open streamed ranges: " + MAX_STREAMS + " (expected: fewer; try again later)");
         }
         var unused = stream.ended().whenComplete((done, failure) -> permits.release());
         var unusedToo = opened(request).whenComplete((view, failure) -> {

@@ -15,9 +15,9 @@ import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import java.util.concurrent.Executor;
 
-/** The watch service. */
+/** The {@code store.v1.Watch} service: streams of changes to keys. */
 public final class WatchService implements BindableService {
-    /** A stream refuses a watch by itself, as others share it. */
+    /** Checked for each request. A denial cancels only that watch, because other watches share the stream. */
     private static final Rule<WatchRequest> SEEN = Rule.<WatchRequest>shows((rights, caller, request) -> {
                 if (request.hasCreate()) {
                     WatchCreate create = request.getCreate();
@@ -34,10 +34,10 @@ public final class WatchService implements BindableService {
     private final WatchBinding<WatchRequest> binding;
 
     /**
-     * Makes the service.
+     * Creates the service.
      *
-     * @param limits which watches there may be
-     * @param executor runs the pumps of the streams; each stands in its queue at most once
+     * @param limits the limits and permission checks for new watches
+     * @param executor runs the send loops of the streams; each stream is queued at most once
      */
     public WatchService(WatchHub hub, WatchLimits limits, Executor executor) {
         binding = new WatchBinding<>(
@@ -53,7 +53,7 @@ public final class WatchService implements BindableService {
         return binding.definition();
     }
 
-    /** Ends all streams once what was announced before has been written. */
+    /** Closes all streams after their pending events have been written. */
     public void stop() {
         binding.stop();
     }

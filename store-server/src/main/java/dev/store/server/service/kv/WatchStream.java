@@ -22,13 +22,13 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One gRPC stream of Store's own protocol, with its watches. */
+/** One {@code store.v1} watch stream, with the watches that it multiplexes. */
 final class WatchStream extends WatchPump<WatchRequest> {
     private final Caller caller;
     private final WatchHub hub;
     private final WatchLimits limits;
 
-    // Only touched by the pump.
+    // Accessed only by the stream's send loop.
     private final Map<Long, OpenWatch> watches = new LinkedHashMap<>();
     private long lastChosenId;
 
@@ -91,7 +91,7 @@ final class WatchStream extends WatchPump<WatchRequest> {
             if (watches.containsKey(id)) {
                 throw new StoreException(
                         ErrorCode.DUPLICATE_WATCH,
-                        "watch_id: " + id + " (expected: one that is not in use on this stream)");
+                        "watch_id: " + id + " (expected: an id that is not in use on this stream)");
             }
             limits.check(watches.size(), hub.size());
             Caller asking = caller.in(create.getNamespace());

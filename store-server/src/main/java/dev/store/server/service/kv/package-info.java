@@ -1,4 +1,4 @@
-/** Keys, leases and watches as {@code store.v1} offers them, each a thin layer over the replica. */
+/** The {@code store.v1} services for keys, leases and watches. Each is a thin layer over the replica. */
 @NullMarked
 package dev.store.server.service.kv;
 

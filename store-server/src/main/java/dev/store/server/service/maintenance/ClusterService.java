@@ -27,7 +27,7 @@ import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import java.util.concurrent.CompletableFuture;
 
-/** The cluster service: who the members are, and how that changes. */
+/** The {@code store.v1.Cluster} service: lists, adds, promotes and removes members, and transfers leadership. */
 public final class ClusterService implements BindableService {
     private final Replica replica;
     private final MemberSurvey survey;
@@ -117,7 +117,7 @@ public final class ClusterService implements BindableService {
         try {
             Endpoint endpoint = Endpoint.parse(text);
             if (endpoint.port() == 0 || endpoint.isWildcard()) {
-                throw new IllegalArgumentException("an address that others can connect to");
+                throw new IllegalArgumentException("an address that other nodes can connect to");
             }
         } catch (IllegalArgumentException e) {
             throw new StoreException(

@@ -26,7 +26,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.concurrent.CompletableFuture;
 
-/** The maintenance service. */
+/** The {@code store.v1.Maintenance} service: member status, keyspace hashes and snapshots. */
 public final class MaintenanceService implements BindableService {
     private static final ReadOptions LOCAL = ReadOptions.newBuilder()
             .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)

@@ -34,7 +34,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** The service of limits. They are records of the namespace {@code default}, whichever they are for. */
+/**
+ * The {@code store.v1.Quotas} service. The quotas of all namespaces are stored as records in the namespace
+ * {@code default}.
+ */
 final class QuotaService implements BindableService {
     private static final Demand ALL = Demand.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
     private static final List<AccessKind> DATA = List.of(
@@ -104,7 +107,7 @@ final class QuotaService implements BindableService {
         }
     }
 
-    /** A team sees the quota and usage of each namespace in which it has a permission. */
+    /** A caller can see the quota and usage of each namespace in which it has a permission. */
     private static boolean maySee(Rights rights, String namespace) {
         return rights.allows(ALL)
                 || DATA.stream().anyMatch(kind -> ACTIONS.stream()

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class AutoCompaction {
     private static final Logger LOG = LoggerFactory.getLogger(AutoCompaction.class);
 
-    /** Clocks of members may differ by some seconds; more than this is a fault of one of them. */
+    /** The tolerated clock skew between members. A larger difference means that one clock is wrong. */
     private static final Duration AHEAD = Duration.ofMinutes(1);
 
     private static final KeyRange EVERYTHING =
@@ -46,10 +46,10 @@ public final class AutoCompaction {
     private boolean aheadTold;
 
     /**
-     * Makes the job; {@link #run} does it.
+     * Creates the job; {@link #run} executes it.
      *
-     * @param nanoTime monotonic time
-     * @param wallTimeMs ms since 1970
+     * @param nanoTime the monotonic clock
+     * @param wallTimeMs the wall clock, in milliseconds since the epoch
      */
     public AutoCompaction(Replica replica, HistorySettings settings, LongSupplier nanoTime, LongSupplier wallTimeMs) {
         this.replica = replica;
@@ -77,7 +77,7 @@ public final class AutoCompaction {
             }
             target = plan.target(history, Math.min(wallTimeMs.getAsLong(), creditedMs), seenOld);
         } catch (StoreException e) {
-            LOG.debug("history not looked at: member={} reason=\"{}\"", info.name(), e.getMessage());
+            LOG.debug("compaction check skipped: member={} reason=\"{}\"", info.name(), e.getMessage());
             return;
         }
         if (target > proposed) {
@@ -99,8 +99,9 @@ public final class AutoCompaction {
         boolean ahead = aheadMs > AHEAD.toMillis();
         if (ahead && !aheadTold) {
             LOG.warn(
-                    "the newest revision has a time that is to come: member={} revision={} ahead={}s; the clock of this"
-                            + " member or of one that led is wrong (times stay as they are until the clocks have caught up)",
+                    "the newest revision has a timestamp in the future: member={} revision={} ahead={}s;"
+                            + " the clock of this member or of a current or former leader is wrong (timestamps do"
+                            + " not advance until the clocks catch up)",
                     info.name(),
                     info.revision(),
                     TimeUnit.MILLISECONDS.toSeconds(aheadMs));
@@ -118,7 +119,7 @@ public final class AutoCompaction {
             if (failure != null) {
                 proposed = 0;
                 LOG.warn(
-                        "history not compacted: member={} term={} revision={} reason=\"{}\"",
+                        "compaction failed: member={} term={} revision={} reason=\"{}\"",
                         info.name(),
                         info.term(),
                         target,

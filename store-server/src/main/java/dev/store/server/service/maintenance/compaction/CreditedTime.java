@@ -15,18 +15,18 @@ final class CreditedTime {
     private boolean begun;
 
     /**
-     * Looks once.
+     * Advances the bound and returns it.
      *
-     * @param newestMs stamp of the newest revision, in ms since 1970; 0 if there is none
-     * @param ownStamps whether revisions are stamped by this member's clock at present
+     * @param newestMs the timestamp of the newest revision, in milliseconds since the epoch; 0 if there is none
+     * @param ownStamps whether this member's clock currently stamps the revisions
      * @param nanos monotonic time
-     * @return ms since 1970
+     * @return milliseconds since the epoch
      */
     long look(long newestMs, boolean ownStamps, long nanos) {
         if (begun) {
             long passedMs = TimeUnit.NANOSECONDS.toMillis(nanos - atNanos);
             creditedMs += passedMs;
-            // What is less than a millisecond counts next time.
+            // Carry the sub-millisecond remainder over to the next call.
             atNanos += TimeUnit.MILLISECONDS.toNanos(passedMs);
         } else {
             atNanos = nanos;

@@ -4,25 +4,26 @@ import dev.store.raft.keyspace.History;
 import java.time.Duration;
 
 /**
- * Decides up to which revision history is to be forgotten: what is older than a time, or further back than a number of
- * revisions, whichever forgets more.
+ * Chooses the revision to compact to, by age or by number of revisions, whichever compacts more.
  *
- * <p>Age is told by the time stamps that leaders put on revisions, which are replicated: so it does not begin anew when a
- * process starts or another member leads.
+ * <p>Age is measured by the timestamps that leaders put on revisions. They are replicated, so a restart or a leader
+ * change does not reset it.
  *
- * @param keepTime age past which versions are forgotten; zero for never
- * @param keepRevisions distance past which versions are forgotten; 0 for never
+ * @param keepTime the age after which old versions are compacted; zero disables this limit
+ * @param keepRevisions the number of revisions to keep; 0 disables this limit
  */
 record RetentionPlan(Duration keepTime, long keepRevisions) {
     /**
-     * The revision to compact to; 0 if there is nothing to forget that is not forgotten already.
+     * Returns the revision to compact to, or 0 if there is nothing new to compact.
      *
-     * @param nowMs ms since 1970
-     * @param seenOld a revision that is known to have been current when the kept time began, whatever the stamps say; or 0
+     * @param nowMs milliseconds since the epoch
+     * @param seenOld a revision that was observed as current at least {@code keepTime} ago, regardless of timestamps;
+     *     or 0
      */
     long target(History history, long nowMs, long seenOld) {
         long byCount = keepRevisions == 0 ? 0 : history.currentRevision() - keepRevisions;
-        // Was current when the kept time began: what it replaced is old enough.
+        // This revision was current at the start of the retention period, so the versions that it replaced are old
+        // enough.
         long byAge = keepTime.isZero() ? 0 : Math.max(seenOld, history.revisionAt(nowMs - keepTime.toMillis()));
         long target = Math.max(byCount, byAge);
         return target > history.compactRevision() ? target : 0;

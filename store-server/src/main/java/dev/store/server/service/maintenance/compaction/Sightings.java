@@ -10,7 +10,7 @@ import java.util.ArrayDeque;
  * have the same timestamp and would never age. These observations are not affected by clock jumps.
  */
 final class Sightings {
-    /** So many within the time asked for: what is found is late by at most this part of it. */
+    /** The number of samples per retention period. The result lags by at most one sample interval. */
     private static final int PARTS = 64;
 
     private final long ageNanos;
@@ -19,15 +19,17 @@ final class Sightings {
 
     private record Sighting(long revision, long atNanos) {}
 
-    /** @param age how long ago the revision asked for was current */
+    /**
+     * @param age the retention period
+     */
     Sightings(Duration age) {
         this.ageNanos = age.toNanos();
     }
 
     /**
-     * Notes the revision that is current now.
+     * Records the current revision.
      *
-     * @return the youngest revision known to have been current so long ago or longer; 0 if none is
+     * @return the newest revision known to have been current at least one retention period ago; 0 if there is none
      */
     long look(long revision, long nowNanos) {
         if (seen.isEmpty() || nowNanos - seen.getLast().atNanos >= ageNanos / PARTS) {
