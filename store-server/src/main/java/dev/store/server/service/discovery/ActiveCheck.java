@@ -6,12 +6,12 @@ import dev.store.api.v1.Instance;
 import dev.store.api.v1.Port;
 
 /**
- * A check that a member does.
+ * An active health check: an HTTP, TCP or gRPC probe that a member runs.
  *
- * @param id its name
- * @param instance the instance
- * @param check the check
- * @param createRevision revision of the registration of the instance
+ * @param id identifies the check
+ * @param instance the instance to probe
+ * @param check the definition of the check
+ * @param createRevision the revision at which the instance was registered
  */
 record ActiveCheck(CheckId id, Instance instance, Check check, long createRevision) {
     private static final long DEFAULT_INTERVAL_MS = 10_000;
@@ -33,7 +33,7 @@ record ActiveCheck(CheckId id, Instance instance, Check check, long createRevisi
         return check.getTimeoutMs() == 0 ? Math.min(DEFAULT_TIMEOUT_MS, intervalMs()) : check.getTimeoutMs();
     }
 
-    /** The TLS options, also for a check that only a redirect leads to HTTPS. */
+    /** The TLS options. For a plain HTTP check, they are the options for a redirect to HTTPS. */
     CheckTls tls() {
         return tls(check);
     }

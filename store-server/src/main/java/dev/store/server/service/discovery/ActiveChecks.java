@@ -47,7 +47,10 @@ final class ActiveChecks {
         this.timer = timer;
     }
 
-    /** Looks which checks are this member's now, and begins and ends some; called every second or so, by the timer. */
+    /**
+     * Recomputes which checks this member owns, and starts and cancels checks accordingly. The timer calls it about
+     * once a second.
+     */
     void run() {
         Map<CheckId, ActiveCheck> all = all();
         if (all.isEmpty()) {
@@ -102,7 +105,7 @@ final class ActiveChecks {
         return all;
     }
 
-    /** Asks the others whether they are there; the answers count from the next look on. */
+    /** Polls the other members for reachability. The responses take effect in the next run. */
     private void survey() {
         ReplicaInfo info = replica.info();
         Set<String> names = new HashSet<>();
@@ -121,7 +124,7 @@ final class ActiveChecks {
         answering.retainAll(names);
     }
 
-    /** One check that this member does. */
+    /** A check that this member is running. */
     private final class Running {
         private final ActiveCheck check;
         private final Thresholds thresholds;
@@ -147,7 +150,7 @@ final class ActiveChecks {
             return HealthStatus.HEALTH_STATUS_CRITICAL;
         }
 
-        /** Soon, but not all at once after a member has come or gone. */
+        /** Schedules the first probe with jitter, so that reassigned checks do not all run at once. */
         void scheduleFirst() {
             schedule(ThreadLocalRandom.current().nextLong(Math.min(1_000, check.intervalMs())));
         }
@@ -197,7 +200,7 @@ final class ActiveChecks {
 
         private void notWritten(StoreException failure) {
             LOG.debug(
-                    "result of a check not written, the next one will be: check={} reason={}",
+                    "could not write a check result; the next probe will try again: check={} reason={}",
                     check.id(),
                     failure.getMessage());
         }

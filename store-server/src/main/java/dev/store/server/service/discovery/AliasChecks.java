@@ -63,7 +63,7 @@ final class AliasChecks {
                 .toList();
     }
 
-    /** Leaves out the alias check itself, which would otherwise stay critical for ever on the node that it refers to. */
+    /** Ignores the alias check itself. Otherwise an alias on the node that it refers to would stay critical forever. */
     private static Registry.CheckResult result(CheckId id, List<LiveInstance> targets) {
         HealthStatus status = HealthStatus.HEALTH_STATUS_PASSING;
         String output = "All checks passing.";

@@ -1,4 +1,4 @@
 package dev.store.server.service.discovery;
 
-/** Names one check in the cluster. */
+/** Identifies a health check within the cluster. */
 record CheckId(String namespace, InstanceKey instance, String check) {}

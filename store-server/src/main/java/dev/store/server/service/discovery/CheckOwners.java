@@ -3,13 +3,13 @@ package dev.store.server.service.discovery;
 import java.util.Collection;
 
 /**
- * Shares checks out among members by rendezvous hashing: each member finds the same owner without asking, and when a
- * member goes only its checks move.
+ * Assigns checks to members by rendezvous hashing. All members compute the same owner without coordination, and when a
+ * member leaves, only its checks move.
  */
 final class CheckOwners {
     private CheckOwners() {}
 
-    /** The member that does a check; of several with equal rank the first by name. */
+    /** The member that runs a check. Ties go to the first name in sort order. */
     static String owner(CheckId check, Collection<String> members) {
         String best = "";
         long bestRank = 0;

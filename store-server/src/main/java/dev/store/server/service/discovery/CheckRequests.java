@@ -45,7 +45,7 @@ final class CheckRequests {
                 throw invalid(field + ".name", "\"heartbeat\"", "another name; this one is reserved");
             }
             if (!names.add(check.getName())) {
-                throw invalid(field + ".name", shown(check.getName()), "different from the other checks");
+                throw invalid(field + ".name", shown(check.getName()), "a name that is unique among the instance's checks");
             }
             between(field + ".initial", check.getInitialValue(), 0, 3);
             InstanceRequests.adapterFields(field + ".adapter_fields", check.getAdapterFieldsMap());
@@ -58,7 +58,7 @@ final class CheckRequests {
         }
     }
 
-    /** The results that a registration sets must be those of its reported checks. */
+    /** Validates the results in a registration. Each must belong to a reported check of the instance. */
     static void results(RegisterRequest request) {
         between("results", request.getResultsCount(), 0, Limits.INSTANCE_CHECKS);
         for (int i = 0; i < request.getResultsCount(); i++) {
@@ -132,7 +132,7 @@ final class CheckRequests {
             throw invalid(
                     field + "." + kind + ".port",
                     shown(ActiveCheck.portName(check)),
-                    "the name of a port of the instance, or nothing for its first");
+                    "the name of a port of the instance, or empty for its first port");
         }
         String serverName = ActiveCheck.tls(check).getServerName();
         if (!SERVER_NAME.matcher(serverName).matches()) {
@@ -148,7 +148,7 @@ final class CheckRequests {
             throw invalid(
                     field + ".path",
                     shown(path),
-                    "'/' and printable ASCII, at most " + PATH_CHARACTERS + " characters in all");
+                    "'/' and printable ASCII, at most " + PATH_CHARACTERS + " characters in total");
         }
         if (!http.getMethod().isEmpty() && !TOKEN.matcher(http.getMethod()).matches()) {
             throw invalid(field + ".method", shown(http.getMethod()), "an HTTP method");

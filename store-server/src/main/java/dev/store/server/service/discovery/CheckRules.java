@@ -25,15 +25,15 @@ final class CheckRules {
             if (!settings.enabled()) {
                 throw InstanceRequests.invalid(
                         field,
-                        InstanceRequests.shown(check.getName()) + " is active",
-                        "reported; checks.enabled is off on this member");
+                        InstanceRequests.shown(check.getName()) + " is an active check",
+                        "a reported check, because checks.enabled is off on this member");
             }
             byte[] literal = NetUtil.createByteArrayFromIpAddressString(instance.getAddress());
             if (literal != null && !allowed(literal)) {
                 throw InstanceRequests.invalid(
                         "instance.address",
                         instance.getAddress(),
-                        "within checks.allowed, " + settings.allowed() + ", because of an active check");
+                        "an address within checks.allowed, " + settings.allowed() + ", because the instance has an active check");
             }
         }
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class CheckStates {
     private CheckStates() {}
 
-    /** The present state of a check of an instance. */
+    /** The current state of a check. Fails with {@code CHECK_NOT_FOUND} if the instance has no such check. */
     static CheckState find(LiveInstance live, String name) {
         for (CheckState state : live.checks()) {
             if (state.getName().equals(name) && !name.equals(InstanceKey.HEARTBEAT)) {
@@ -95,7 +95,7 @@ final class CheckStates {
                         + ")");
     }
 
-    /** An output of at most 4 KiB, cut between characters. */
+    /** Truncates an output to 4 KiB, at a character boundary. */
     static String shortened(String output) {
         ByteString bytes = ByteString.copyFromUtf8(output);
         if (bytes.size() <= Limits.CHECK_OUTPUT_BYTES) {

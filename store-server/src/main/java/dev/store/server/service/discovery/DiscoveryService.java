@@ -51,7 +51,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** The {@code store.v1.Discovery} service: validates requests, and serves registrations, heartbeats and queries. */
 final class DiscoveryService {
-    /** Each of them may name many instances. */
+    /** The limit on heartbeat requests in flight per stream. Each request can name many instances. */
     private static final int HEARTBEATS_AT_ONCE = 16;
 
     private static final int REPLACES_MAX = 64;
@@ -80,7 +80,7 @@ final class DiscoveryService {
         this.gate = gate;
     }
 
-    /** The service for a port; the answers of some methods are encoded before. */
+    /** Binds the service. Some methods send responses that are already encoded. */
     ServerServiceDefinition bound(ServiceWatches watches, ServiceWatches.Sources sources, Quotas quotas) {
         return new ServiceMethods(DiscoveryGrpc.getServiceDescriptor(), Caller.STORE)
                 .answer(
@@ -172,8 +172,8 @@ final class DiscoveryService {
     }
 
     /**
-     * Refuses an address that no proxy can call. Consul and Eureka accept such addresses, and so did older versions, whose instances can
-     * be registered again. Proxies are not sent those instances.
+     * Rejects an address that no proxy can connect to. Consul and Eureka accept such addresses, and so did older
+     * versions of Store, so their adapters and re-registrations are exempt. Those instances are not sent to proxies.
      */
     private void requireUsableAddress(Caller caller, Instance instance) {
         if (!caller.via().equals(Caller.STORE) || HostAddress.isUsable(instance.getAddress())) {
@@ -188,7 +188,10 @@ final class DiscoveryService {
         }
     }
 
-    /** Empty if it is the same, and for a caller who may register but not see what is registered. */
+    /**
+     * The previous address of a re-registered instance. Empty if it is unchanged, or if the caller lacks read
+     * permission.
+     */
     private String replacedAddress(Caller caller, Instance instance) {
         LiveInstance before = registry.view().find(caller.namespace(), InstanceKey.of(instance));
         if (before == null || before.instance().getAddress().equals(instance.getAddress())) {
@@ -295,7 +298,7 @@ final class DiscoveryService {
         return response.setHeader(headers.at(shown)).build();
     }
 
-    /** Answers with the encoded instances that fit. */
+    /** Returns the encoded response with the matching instances. */
     private CompletableFuture<ByteString> resolve(Caller caller, ResolveRequest request) {
         InstanceRequests.service("service", request.getService());
         check(request);
@@ -337,16 +340,16 @@ final class DiscoveryService {
         return registry.records().fresh(read);
     }
 
-    /** What a member demands of registrations beyond their form. */
+    /** Checks of a registration that depend on the member's settings or the cluster's version. */
     interface RegistrationRules {
         /** Throws or fails if the instance may not be registered here. */
         CompletableFuture<?> check(Instance instance);
     }
 
-    /** Says that there is no place for one more watch. */
+    /** The error for exceeding the limit on service watches. */
     static StoreException tooManyWatches() {
         return new StoreException(
                 ErrorCode.OVERLOADED,
-                "watches of services: " + Limits.SERVICE_WATCHES + " (expected: fewer on this member)");
+                "service watches: " + Limits.SERVICE_WATCHES + " (expected: fewer on this member)");
     }
 }

@@ -5,11 +5,11 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.io.ByteArrayOutputStream;
 
 /**
- * Encoded instances, each as a field of a message. Large ones are not copied: all answers and messages that hold them share the
- * bytes.
+ * Builds a repeated protobuf field from encoded instances. Large instances are not copied, so all responses that
+ * contain them share the bytes.
  */
 final class EncodedInstances {
-    /** From here on a copy costs more than a reference. */
+    /** From this size on, a copy costs more than a reference. */
     private static final int SHARED_BYTES = 512;
 
     private final int field;
@@ -17,10 +17,10 @@ final class EncodedInstances {
     private ByteString done = ByteString.EMPTY;
 
     /**
-     * Makes an empty one.
+     * Creates an empty builder.
      *
-     * @param field number of the field
-     * @param expectedBytes how much will be added, about
+     * @param field the protobuf field number
+     * @param expectedBytes the approximate size of the result
      */
     EncodedInstances(int field, int expectedBytes) {
         this.field = field;
@@ -42,7 +42,7 @@ final class EncodedInstances {
         return done.size() + copied.size();
     }
 
-    /** All that was added. */
+    /** The encoding of all added instances. */
     ByteString bytes() {
         return copied.size() == 0 ? done : done.concat(UnsafeByteOperations.unsafeWrap(copied.toByteArray()));
     }

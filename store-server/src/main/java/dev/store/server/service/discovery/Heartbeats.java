@@ -39,13 +39,13 @@ final class Heartbeats {
     }
 
     /**
-     * A sign of life.
+     * The heartbeat of one instance.
      *
-     * @param registration of whom; empty if the caller did not say
+     * @param registration the registration that sends it; empty if the caller did not specify one
      */
     record Sign(InstanceKey key, String registration) {}
 
-    /** Renews instances, and tells for each what became of it. */
+    /** Renews instances, and returns an outcome for each. */
     CompletableFuture<HeartbeatResponse> beat(Caller caller, List<Sign> signs) {
         HeartbeatOutcome[] outcomes = new HeartbeatOutcome[signs.size()];
         return new Round(caller, signs, outcomes)
@@ -75,7 +75,10 @@ final class Heartbeats {
             this.outcomes = outcomes;
         }
 
-        /** Deals with some places of the request; what cannot be decided by what this member knows is looked at again. */
+        /**
+         * Processes the heartbeats at some indexes of the request. Those that the local view cannot decide are retried
+         * after a linearizable read.
+         */
         CompletableFuture<Long> run(List<Integer> places, int attempt) {
             Map<Long, List<Integer>> leases = new LinkedHashMap<>();
             List<Integer> undecided = new ArrayList<>();
@@ -117,7 +120,7 @@ final class Heartbeats {
                 return CompletableFuture.failedFuture(new StoreException(
                         ErrorCode.OVERLOADED,
                         "instance " + signs.get(places.get(0)).key + " changed " + ATTEMPTS
-                                + " times during its heartbeat (expected: one owner)"));
+                                + " times during its heartbeat (expected: only one process that registers it)"));
             }
             return records.fresh(ReadOptions.getDefaultInstance()).thenCompose(fresh -> run(places, attempt + 1));
         }

@@ -35,12 +35,12 @@ final class HttpProbe {
     private final CompletableFuture<Probes.Result> result;
     private volatile @Nullable Redirect redirect;
 
-    /** A response that points elsewhere. */
+    /** A redirect response. */
     record Redirect(int status, String location) {}
 
     /**
-     * @param host the value of the Host header, unless the check has its own
-     * @param bodyMs how long the body is waited for once the status is known
+     * @param host the value of the Host header, unless the check sets one
+     * @param bodyMs how long to wait for the body once the status is known
      */
     HttpProbe(String host, HttpCheck check, long bodyMs, CompletableFuture<Probes.Result> result) {
         this.host = host;
@@ -49,7 +49,7 @@ final class HttpProbe {
         this.result = result;
     }
 
-    /** Where the response points, once there is a result; null if it is no redirect. */
+    /** The redirect, available once there is a result; null if the response is not a redirect. */
     @Nullable
     Redirect redirect() {
         return redirect;
@@ -80,7 +80,7 @@ final class HttpProbe {
                         headers.set(name, value);
                     }
                 });
-        // The framing is ours, so that a check sends exactly one request.
+        // Override the framing headers, so that a check always sends exactly one request.
         headers.remove(HttpHeaderNames.TRANSFER_ENCODING)
                 .remove(HttpHeaderNames.CONTENT_LENGTH)
                 .set(HttpHeaderNames.CONNECTION, "close");
@@ -108,9 +108,9 @@ final class HttpProbe {
         protected void channelRead0(ChannelHandlerContext context, HttpObject message) {
             if (message instanceof HttpResponse head) {
                 if (!head.decoderResult().isSuccess()) {
-                    result.complete(Probes.Result.critical("the answer is no HTTP"));
+                    result.complete(Probes.Result.critical("the response is not valid HTTP"));
                 }
-                // 100 and 103 come before the answer.
+                // Skip informational responses such as 100 and 103.
                 response = head.status().code() / 100 == 1 ? null : head;
                 if (response != null) {
                     var unused = context.executor().schedule(this::finish, bodyMs, TimeUnit.MILLISECONDS);
@@ -147,7 +147,7 @@ final class HttpProbe {
         @Override
         public void channelInactive(ChannelHandlerContext context) {
             finish();
-            result.complete(Probes.Result.critical("the connection was closed without an answer"));
+            result.complete(Probes.Result.critical("the connection was closed without a response"));
         }
 
         @Override

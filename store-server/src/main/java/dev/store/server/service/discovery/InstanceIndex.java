@@ -16,18 +16,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the instances of one namespace by something other than their service. The thread of the view writes it, and any thread reads
- * it. It holds keys only, so a reader looks each instance up in the view and must expect that it has just changed or gone.
+ * The secondary indexes of the instances in one namespace. The view thread writes them, and any thread may read them.
+ * They hold keys only, so a reader looks each instance up in the view, where it may have just changed or been removed.
  */
 final class InstanceIndex {
-    /** What instances are found by. */
+    /** The indexed attribute. */
     enum By {
         ID,
         /** The name of the node in lower case. */
         HOST,
         /** The name of a check. */
         CHECK,
-        /** Having an alias check; the name is empty. */
+        /** Instances that have an alias check. The indexed name is empty. */
         ALIAS
     }
 
@@ -38,10 +38,10 @@ final class InstanceIndex {
     private final NavigableSet<Entry> entries = new ConcurrentSkipListSet<>(
             Comparator.comparing(Entry::by).thenComparing(Entry::name).thenComparing(Entry::key));
 
-    /** Names of services in lower case, each with those of its spellings that are not in lower case. */
+    /** Maps a lower-case service name to its known spellings that are not lower case. */
     private final Map<String, Set<String>> spellings = new ConcurrentHashMap<>();
 
-    /** Takes the change of an instance; null stands for one that is not registered. */
+    /** Updates the indexes for a changed instance. Null means that the instance is not registered. */
     void replace(@Nullable LiveInstance before, @Nullable LiveInstance after) {
         Set<Entry> kept = entries(after);
         entries.addAll(kept);
@@ -72,7 +72,7 @@ final class InstanceIndex {
                 .toList();
     }
 
-    /** Takes note of a service that has become known or was forgotten. */
+    /** Records that a service was added or deleted. */
     void service(String name, boolean known) {
         String lower = name.toLowerCase(Locale.ROOT);
         if (lower.equals(name)) {

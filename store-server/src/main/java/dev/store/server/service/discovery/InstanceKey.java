@@ -53,7 +53,7 @@ record InstanceKey(String service, String node, String id) implements Comparable
         return RecordKey.of(RecordKind.HEARTBEAT, service, node, id);
     }
 
-    /** What the keys of the records of all checks start with. */
+    /** The key prefix of the instance's check records. */
     ByteString checkRecords() {
         return RecordKey.of(RecordKind.CHECK, service, node, id);
     }
@@ -70,7 +70,7 @@ record InstanceKey(String service, String node, String id) implements Comparable
         return RecordKey.of(RecordKind.SERVICE, service);
     }
 
-    /** What the keys of the records of all instances of a service start with. */
+    /** The key prefix of a service's instance records. */
     static ByteString instanceRecords(String service) {
         return RecordKey.of(RecordKind.INSTANCE, service);
     }

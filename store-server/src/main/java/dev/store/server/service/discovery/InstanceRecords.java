@@ -16,12 +16,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The records of one instance, as the thread of the view knows them. */
+/** The mutable records of one instance: definition, heartbeat and check results. Used only by the view thread. */
 final class InstanceRecords {
     /**
      * The result of a check.
      *
-     * @param stored false if the record has expired with its lease, and the result is the one that follows from that
+     * @param stored false if the record has expired with its lease, and this result was derived from the expiry
      */
     private record CheckResult(CheckRecord value, long revision, long atMs, long leaseId, boolean stored) {
         long sinceMs() {
@@ -49,14 +49,17 @@ final class InstanceRecords {
         return key;
     }
 
-    /** What was registered, if it was put at this revision; null if not. */
+    /** The definition, if it was written at this revision; otherwise null. */
     @Nullable
     InstanceRecord definitionAt(long modRevision) {
         KeyRecord record = definitionRecord;
         return record != null && record.modRevision() == modRevision ? definition : null;
     }
 
-    /** About what it needs of the heap, with its encoded form and a place in answers; the figures were measured. */
+    /**
+     * Estimates the heap usage, including the encoded form and its share of cached responses. The constants were
+     * measured.
+     */
     long sizeBytes() {
         InstanceRecord value = definition;
         long bytes = 1_600 + (value == null ? 0 : value.getSerializedSize() * 9L / 4);
@@ -75,11 +78,12 @@ final class InstanceRecords {
 
     void definition(@Nullable InstanceRecord value, @Nullable KeyRecord record) {
         if (value == null) {
-            // What comes after is another instance, whatever its name.
+            // A later registration is a new instance, even with the same name.
             criticalRevision = 0;
             lapsedAtMs = 0;
         }
-        // A check that has expired without a note has no record whose deletion would remove its result.
+        // A check whose expiry is not recorded yet has no record whose deletion would remove its result, so remove it
+        // here.
         checks.entrySet()
                 .removeIf(check -> !check.getValue().stored
                         && (value == null || CheckStates.ttlMs(value.getInstance(), check.getKey()) == 0));
@@ -88,7 +92,9 @@ final class InstanceRecords {
         live = null;
     }
 
-    /** @param atMs time of the change; 0 while the view is loaded */
+    /**
+     * @param atMs the time of the change; 0 while the view is loading
+     */
     void heartbeat(@Nullable KeyRecord record, long atMs) {
         if (record == null && heartbeat != null) {
             lapsedAtMs = atMs;
@@ -97,15 +103,15 @@ final class InstanceRecords {
         live = null;
     }
 
-    /** Takes the record of a check. */
+    /** Applies the record of a check. */
     void check(String name, CheckRecord value, KeyRecord record) {
         checks.put(name, new CheckResult(value, record.modRevision(), record.modifiedAtMs(), record.leaseId(), true));
         live = null;
     }
 
     /**
-     * Takes the deletion of a check's record. A command that removes a check writes the instance first, so a check that still has a
-     * TTL here has expired.
+     * Applies the deletion of a check's record. A command that removes a check writes the instance first, so a check
+     * that still has a TTL here has expired.
      */
     void checkDeleted(String name, long revision, long atMs) {
         CheckResult last = checks.remove(name);
@@ -131,7 +137,7 @@ final class InstanceRecords {
         return value == null ? null : Instances.host(value.getInstance());
     }
 
-    /** Takes the state of its node; null if the node has no record. */
+    /** Sets the state of the instance's node; null if the node has no record. */
     void node(@Nullable LiveInstance state) {
         node = state;
         live = null;
@@ -142,7 +148,7 @@ final class InstanceRecords {
     }
 
     /**
-     * The instance as it is; null if it is not registered. The same object as before if nothing was changed.
+     * The current state of the instance; null if it is not registered. Returns the same object until something changes.
      *
      * @param revision the revision that the records show
      */
@@ -258,7 +264,10 @@ final class InstanceRecords {
                 .build();
     }
 
-    /** A bad status since the first check that has it, a good one since the last check that got it. */
+    /**
+     * When the instance got its status. A bad status dates from the first check that has it, and passing from the last
+     * check that passed.
+     */
     private static long since(List<CheckState> states, HealthStatus status, KeyRecord record) {
         boolean good = status == HealthStatus.HEALTH_STATUS_PASSING;
         long since = good ? record.createdAtMs() : Long.MAX_VALUE;

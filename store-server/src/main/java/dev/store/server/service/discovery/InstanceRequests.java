@@ -22,7 +22,7 @@ final class InstanceRequests {
 
     private InstanceRequests() {}
 
-    /** A name of 1 to 128 characters that may stand in a key. */
+    /** Validates a name of 1 to 128 characters that can be part of a record key. */
     static String name(String field, String name) {
         boolean valid = !name.isEmpty() && name.length() <= Limits.DISCOVERY_NAME_CHARACTERS;
         for (int i = 0; valid && i < name.length(); i++) {
@@ -37,12 +37,12 @@ final class InstanceRequests {
         return name;
     }
 
-    /** The name of a service, or that of the reserved service of node records. */
+    /** Validates a service name. The reserved service of node records is accepted too. */
     static String service(String field, String name) {
         return name.equals(Instances.NODES) ? name : name(field, name);
     }
 
-    /** The id of an instance, or the name of a node or check. */
+    /** Validates the id of an instance, or the name of a node or check. */
     static void id(String field, String id) {
         if (id.isEmpty() || id.length() > Limits.INSTANCE_ID_CHARACTERS) {
             throw invalid(field, shown(id), "1 to " + Limits.INSTANCE_ID_CHARACTERS + " characters");
@@ -60,7 +60,7 @@ final class InstanceRequests {
         }
     }
 
-    /** The name of one instance. */
+    /** Validates a reference to an instance. */
     static InstanceKey ref(String field, InstanceRef ref) {
         service(field + ".service", ref.getService());
         id(field + ".node", ref.getNode());
@@ -69,13 +69,13 @@ final class InstanceRequests {
         return InstanceKey.of(ref);
     }
 
-    /** What tells one registration of an instance from others. */
+    /** Validates the id that distinguishes one registration of an instance from another. */
     static String registration(String field, String registration) {
         text(field, registration, Limits.DISCOVERY_NAME_CHARACTERS);
         return registration;
     }
 
-    /** A whole instance. */
+    /** Validates all fields of an instance. */
     static void instance(Instance instance) {
         service("instance.service", instance.getService());
         id("instance.node", instance.getNode());
@@ -98,7 +98,7 @@ final class InstanceRequests {
         tags(instance);
         metadata(instance);
         if (instance.getTtlMs() != 0) {
-            // The servers that the protocol adapters stand in for accept longer leases.
+            // The servers that the protocol adapters emulate accept longer leases.
             Duration longest = instance.getAdapterFieldsCount() > 0 ? Limits.LEASE_TTL_MAX : Limits.INSTANCE_TTL_MAX;
             between("instance.ttl_ms", instance.getTtlMs(), Limits.LEASE_TTL_MIN.toMillis(), longest.toMillis());
         }
@@ -141,7 +141,7 @@ final class InstanceRequests {
             nameOrEmpty(field + ".name", port.getName());
             between(field + ".number", port.getNumber(), 1, 65_535);
             if (!names.add(port.getName())) {
-                throw invalid(field + ".name", shown(port.getName()), "different from the other ports");
+                throw invalid(field + ".name", shown(port.getName()), "a name that is unique among the instance's ports");
             }
             String protocol = port.getProtocol();
             boolean valid = protocol.length() <= PROTOCOL_CHARACTERS;
@@ -169,7 +169,7 @@ final class InstanceRequests {
             }
             text(field, tag, Limits.TAG_CHARACTERS);
             if (!seen.add(tag)) {
-                throw invalid(field, shown(tag), "different from the other tags");
+                throw invalid(field, shown(tag), "no duplicate tags");
             }
         }
     }
@@ -191,7 +191,7 @@ final class InstanceRequests {
         fields.keySet().forEach(name -> name(field + " name", name));
     }
 
-    /** A policy. */
+    /** Validates a service policy. */
     static void policy(ServicePolicy policy) {
         between("policy.protect_percent", policy.getProtectPercent(), 0, 100);
         between("policy.protect_hold_ms", policy.getProtectHoldMs(), 0, Limits.DEREGISTER_AFTER_MAX.toMillis());
@@ -207,14 +207,14 @@ final class InstanceRequests {
         between("policy.outliers.max_ejected_percent", outliers.getMaxEjectedPercent(), 0, 100);
     }
 
-    /** Text for people: bounded, and nothing in it that moves a cursor. */
+    /** Validates free text: it has a maximum length and no control characters, which could manipulate a terminal. */
     static void text(String field, String text, int most) {
         boolean valid = text.length() <= most;
         for (int i = 0; valid && i < text.length(); i++) {
             valid = !Character.isISOControl(text.charAt(i));
         }
         if (!valid) {
-            throw invalid(field, shown(text), "at most " + most + " characters, none of them a control character");
+            throw invalid(field, shown(text), "at most " + most + " characters, without control characters");
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** An instance as it is at some revision. Immutable, and encoded at most once however often it is sent. */
+/** The state of an instance at one revision. It is immutable, and encoded at most once however often it is sent. */
 final class LiveInstance {
     /** The weight of an instance that specifies none. */
     static final int DEFAULT_WEIGHT = 100;
@@ -29,12 +29,13 @@ final class LiveInstance {
     private volatile @Nullable ByteString encoded;
 
     /**
-     * Makes an instance.
+     * Creates the state of an instance.
      *
-     * @param registration which process has registered it; empty if it did not say
-     * @param leaseId lease of its heartbeat; 0 if it is persistent or has lapsed
-     * @param criticalRevision revision since which its own checks have been critical without interruption; 0 if it is not
-     * @param lapseUnnoted whether it has lapsed and no record says since when
+     * @param registration identifies the process that registered it; empty if unspecified
+     * @param leaseId the lease of its heartbeat; 0 if it is persistent or the heartbeat has expired
+     * @param criticalRevision the revision since which its own checks have been continuously critical; 0 if they are
+     *     not critical
+     * @param lapseUnnoted whether its heartbeat has expired and no record has the time of expiry yet
      * @param storedChecks the record of each check that has one
      */
     LiveInstance(
@@ -75,7 +76,7 @@ final class LiveInstance {
      */
     record StoredCheck(long revision, long leaseId) {}
 
-    /** The same instance, with another state for clients to see. */
+    /** Returns a copy with a different client-visible state. */
     LiveInstance shownAs(InstanceState shown, @Nullable LiveInstance onNode) {
         return new LiveInstance(this, shown, onNode);
     }
@@ -167,7 +168,7 @@ final class LiveInstance {
                 .toList();
     }
 
-    /** The checks whose TTL has expired, and for which no record says so yet. */
+    /** The checks whose TTL has expired, but whose expiry is not recorded yet. */
     List<CheckState> unnotedExpiries() {
         return registered.getChecksList().stream()
                 .filter(check -> check.getReported().getTtlMs() > 0 && !storedChecks.containsKey(check.getName()))

@@ -37,17 +37,17 @@ final class OutputRate {
         return true;
     }
 
-    /** Has an output written later that may not be now, unless a newer one comes before. */
+    /** Defers a throttled write. A newer output replaces it. */
     synchronized void later(CheckId check, Runnable write) {
         waiting.put(check, write);
     }
 
-    /** Forgets the output that waits, for it is not the newest any more. */
+    /** Discards the deferred write, because a newer output has arrived. */
     synchronized void forget(CheckId check) {
         waiting.remove(check);
     }
 
-    /** Takes out those that may be written by now. */
+    /** Removes and returns the deferred writes that are due. */
     synchronized List<Runnable> due() {
         long now = nanoClock.getAsLong();
         List<Runnable> due = new ArrayList<>();

@@ -36,9 +36,9 @@ import java.util.function.Consumer;
  * address only if that address is allowed.
  */
 final class Probes {
-    /** What was found. */
+    /** The result of a probe. */
     record Result(HealthStatus status, String output) {
-        /** Nothing was found out, neither good nor bad. */
+        /** The probe was inconclusive. */
         static final Result NONE = new Result(HealthStatus.HEALTH_STATUS_UNSPECIFIED, "");
 
         static Result passing(String output) {
@@ -63,12 +63,12 @@ final class Probes {
         this.names = names;
     }
 
-    /** Whether an address may be connected to. */
+    /** Whether {@code checks.allowed} permits connecting to an address. */
     boolean allows(InetAddress address) {
         return allowed.stream().anyMatch(range -> range.contains(address));
     }
 
-    /** Does a check; never fails. A name that is still being looked up says nothing of the instance. */
+    /** Runs one probe. The future never fails. If the name lookup times out, the probe is inconclusive. */
     CompletableFuture<Result> probe(ActiveCheck check) {
         return resolve(check)
                 .orTimeout(check.timeoutMs(), TimeUnit.MILLISECONDS)
@@ -84,7 +84,7 @@ final class Probes {
     private CompletableFuture<Result> probe(ActiveCheck check, InetAddress address) {
         if (!allows(address)) {
             return CompletableFuture.completedFuture(Result.critical(
-                    "address " + address.getHostAddress() + " is not among those that checks.allowed names"));
+                    "address " + address.getHostAddress() + " is not within checks.allowed"));
         }
         return connect(check, new InetSocketAddress(address, check.port()))
                 .orTimeout(check.timeoutMs(), TimeUnit.MILLISECONDS)
@@ -93,7 +93,7 @@ final class Probes {
 
     private static String reason(Throwable failure, ActiveCheck check) {
         return failure instanceof TimeoutException
-                ? "no answer within " + check.timeoutMs() + " ms"
+                ? "no response within " + check.timeoutMs() + " ms"
                 : String.valueOf(failure.getMessage());
     }
 
@@ -162,7 +162,7 @@ final class Probes {
             return CompletableFuture.completedFuture(Result.critical(
                     next == null
                             ? "redirect to " + InstanceRequests.shown(redirect.location())
-                                    + " not followed: a check stays on the address of its instance"
+                                    + " not followed: a check connects only to the address of its instance"
                             : "stopped after " + REQUESTS_MAX + " redirects"));
         });
     }
@@ -179,7 +179,7 @@ final class Probes {
                 channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
                     @Override
                     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
-                        // The result already tells of the failure, so it need not be logged.
+                        // The result already reports the failure, so it need not be logged.
                         var unused = context.close();
                     }
                 });
@@ -187,7 +187,7 @@ final class Probes {
         };
     }
 
-    /** Connects, and closes the connection as soon as there is a result, also if it comes by time running out. */
+    /** Connects, and closes the connection as soon as there is a result or a timeout. */
     private CompletableFuture<Channel> open(
             ActiveCheck check,
             InetSocketAddress address,
@@ -203,7 +203,7 @@ final class Probes {
         var unusedListener = connecting.addListener(done -> {
             if (connecting.isSuccess()) {
                 Channel channel = connecting.channel();
-                // The outer time limit completes another future: this one ends the connection.
+                // The outer timeout completes a different future. This one closes the connection.
                 var limit = eventLoops.schedule(
                         () -> result.completeExceptionally(new TimeoutException()),
                         check.timeoutMs(),
@@ -255,7 +255,7 @@ final class Probes {
 
                     @Override
                     public void onCompleted() {
-                        result.complete(Result.critical("no answer"));
+                        result.complete(Result.critical("no response"));
                     }
                 });
         var unused = result.whenComplete((found, failure) -> channel.shutdownNow());

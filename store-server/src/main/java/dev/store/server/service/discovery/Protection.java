@@ -13,10 +13,10 @@ final class Protection {
     static final int DEFAULT_PERCENT = 30;
     static final long DEFAULT_HOLD_MS = 3_600_000;
 
-    /** So much better than the threshold it must be to be protected no more, so that the mark does not flap. */
+    /** Protection stops only this many percentage points above the threshold, so that it does not flap. */
     private static final int HYSTERESIS_PERCENT = 10;
 
-    /** Of so few instances all may die in everyday life, so their removal is not held back. */
+    /** Removal is not delayed for smaller services, where losing all instances is normal. */
     private static final int HELD_INSTANCES_MIN = 3;
 
     private Protection() {}
@@ -24,9 +24,9 @@ final class Protection {
     /**
      * Whether a service is protected.
      *
-     * @param before whether it was before
-     * @param healthy passing or warning instances that do not drain
-     * @param all instances that do not drain, less those that are still starting
+     * @param before whether it was protected before
+     * @param healthy the passing or warning instances that are not draining
+     * @param all the instances that are neither draining nor still starting
      */
     static boolean protects(boolean before, int healthy, int all, int percent) {
         if (percent == 0 || all == 0 || healthy == all) {
@@ -40,7 +40,7 @@ final class Protection {
         return policy.hasProtectPercent() ? policy.getProtectPercent() : DEFAULT_PERCENT;
     }
 
-    /** How long the removal of instances is held back beyond their own time. */
+    /** The additional delay before critical instances of a service are removed. */
     static long holdMs(ServiceSnapshot service) {
         if (!service.isProtected() || service.instances().size() < HELD_INSTANCES_MIN) {
             return 0;

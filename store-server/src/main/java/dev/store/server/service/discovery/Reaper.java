@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * the revisions that were read, so an instance that has recovered stays.
  */
 final class Reaper {
-    /** Time without heartbeat of an ephemeral instance that names none. */
+    /** The default time between the expiry of an ephemeral instance's heartbeat and its removal. */
     static final long DEFAULT_AFTER_MS = 60_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(Reaper.class);
@@ -40,7 +40,7 @@ final class Reaper {
      * One uninterrupted period in which an instance, or one of its checks, was critical.
      *
      * @param check empty for the instance as a whole
-     * @param start tells this period from earlier ones: a revision for the instance, a time for a check
+     * @param start distinguishes this period from earlier ones: a revision for the instance, a time for a check
      */
     private record Outage(
             String namespace, InstanceKey key, String check, long start, long instanceRevision, boolean silent) {}
@@ -61,7 +61,7 @@ final class Reaper {
         this.nanoClock = nanoClock;
     }
 
-    /** One look at everything; called every now and then, by one thread. */
+    /** Scans all services once. One thread calls it periodically. */
     void run() {
         var info = replica.info();
         if (info.role() != MemberRole.MEMBER_ROLE_LEADER || !info.ready()) {
@@ -114,7 +114,10 @@ final class Reaper {
         }
     }
 
-    /** The outages of an instance, each with the time after which it removes the instance. Those of its node do not count. */
+    /**
+     * The outages of an instance, each with the duration after which the instance is removed. Outages of its node do
+     * not count.
+     */
     private static Map<Outage, Long> outages(String namespace, LiveInstance live) {
         Map<Outage, Long> outages = new HashMap<>();
         InstanceState state = live.state();
@@ -141,12 +144,12 @@ final class Reaper {
         return outages;
     }
 
-    /** Time after which an instance is removed; 0 for never. */
+    /** How long an instance may be critical before it is removed; 0 means forever. */
     static long removedAfterMs(LiveInstance live) {
         if (live.instance().hasDeregisterAfterMs()) {
             return live.instance().getDeregisterAfterMs();
         }
-        // One that lives would only register again, and each time lose what was reported of it.
+        // An instance that still sends heartbeats would just register again, and lose its check results each time.
         return silent(live) ? DEFAULT_AFTER_MS : 0;
     }
 
@@ -172,7 +175,8 @@ final class Reaper {
             underWay.remove(outage);
             if (failure == null && result.getTxn().getSucceeded()) {
                 LOG.info(
-                        "instance removed, it was critical for too long: namespace={} instance={} revision={}",
+                        "removed an instance that was critical for too long: namespace={} instance={}"
+                                + " revision={}",
                         outage.namespace,
                         key,
                         result.getRevision());
@@ -180,7 +184,7 @@ final class Reaper {
         });
     }
 
-    /** Records when heartbeats and checks expired, which a member that restarts could not tell otherwise. */
+    /** Records when heartbeats and checks expired. Without a record, a restarted member would not know the time. */
     private void note(String namespace, List<LiveInstance> unnoted) {
         List<LiveInstance> batch = new ArrayList<>();
         int notes = 0;
@@ -222,7 +226,7 @@ final class Reaper {
             }
         }
         Set<LiveInstance> noted = new HashSet<>(batch);
-        // If one of them has changed, none is noted now; those still due are looked at again in a moment.
+        // If one instance has changed, the whole batch fails. The next run retries those that are still due.
         var unused = records.commit(command.build()).whenComplete((result, failure) -> underWay.removeAll(noted));
     }
 }

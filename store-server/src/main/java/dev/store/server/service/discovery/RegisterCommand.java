@@ -30,7 +30,7 @@ final class RegisterCommand {
     private final Instance instance;
     private final InstanceKey key;
 
-    /** The instance that has the same key now. */
+    /** The registered instance with the same key, if any. */
     private final @Nullable LiveInstance same;
 
     private final List<LiveInstance> replaced;
@@ -68,17 +68,17 @@ final class RegisterCommand {
                 && replaced.stream().noneMatch(other -> other.key().service().equals(key.service()));
     }
 
-    /** The revision at which the present instance was last written; 0 if there is none. */
+    /** The revision at which the current instance was last written; 0 if there is none. */
     long presentRevision() {
         return present == null ? 0 : present.state().getModRevision();
     }
 
-    /** The lease of the present instance's heartbeat; 0 if it has none. */
+    /** The lease of the current instance's heartbeat; 0 if it has none. */
     long heartbeatLease() {
         return same == null ? 0 : same.leaseId();
     }
 
-    /** Whether the request is an update that leaves everything as it is. */
+    /** Whether the request is an update that changes nothing. */
     boolean changesNothing() {
         LiveInstance live = same;
         return request.getUpdate()
@@ -97,7 +97,7 @@ final class RegisterCommand {
                 && known.getOutput().equals(CheckStates.shortened(wanted.getOutput()));
     }
 
-    /** The leases of the present instance; a registration renews those that it does not replace. */
+    /** The leases of the current instance. A registration renews those that it does not replace. */
     List<Long> leases() {
         return same == null ? List.of() : same.leases();
     }
@@ -153,7 +153,7 @@ final class RegisterCommand {
         }
     }
 
-    /** The results of the present instance that stay valid, by the name of their check. */
+    /** The results of the current instance that stay valid, by check name. */
     private Map<String, CheckState> keptResults() {
         Map<String, CheckState> kept = new HashMap<>();
         if (present != null) {
@@ -166,7 +166,7 @@ final class RegisterCommand {
         return kept;
     }
 
-    /** Writes the record of a check unless the stored one, or the lack of one, is right. Returns whether it wrote. */
+    /** Writes the record of a check, unless the stored state is already correct. Returns whether it wrote. */
     private boolean writeCheck(RecordCommand command, Check check, @Nullable CheckState known) {
         String name = check.getName();
         long ttlMs = check.getReported().getTtlMs();

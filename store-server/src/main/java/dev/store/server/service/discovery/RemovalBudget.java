@@ -15,7 +15,7 @@ final class RemovalBudget {
 
     private final Map<String, Bucket> buckets = new HashMap<>();
 
-    /** Whether one more instance may be removed now; if so, it counts as removed. */
+    /** Takes a token from the service's bucket. Returns whether one more instance may be removed now. */
     boolean take(String service, int instances, long nowNanos) {
         double rate = Math.max(1, instances * SHARE_PER_SECOND);
         Bucket before = buckets.getOrDefault(service, new Bucket(rate, nowNanos));

@@ -13,9 +13,9 @@ import java.util.List;
 final class ResultsThatStay {
     private ResultsThatStay() {}
 
-    /** Names of the checks whose results are to be forgotten. */
+    /** The names of the checks whose results must be discarded. */
     static List<String> without(LiveInstance before, Instance instance, String registration) {
-        // A persistent instance has no life of its own: whoever registers it again says the same once more.
+        // A persistent instance is not tied to a process, so a registration by any caller continues it.
         boolean sameLife = instance.getTtlMs() == 0 || before.isOf(registration);
         List<String> forgotten = new ArrayList<>();
         for (CheckState state : before.checks()) {

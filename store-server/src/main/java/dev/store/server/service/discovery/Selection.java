@@ -17,19 +17,19 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The instances of a service that fit a request.
+ * The instances of a service that match a resolve request.
  *
- * @param local whether they are those of the caller's zone or region only
- * @param more whether others would fit too
+ * @param local whether they are restricted to the caller's zone or region
+ * @param more whether more instances match than fit into the page
  */
 record Selection(List<LiveInstance> instances, boolean local, boolean more) {
-    /** What stands before an instance in the answer. */
+    /** The protobuf tag and length that precede each instance in the response. */
     private static final int FRAME_BYTES = 4;
 
     private static final Set<HealthStatus> HEALTHY =
             EnumSet.of(HealthStatus.HEALTH_STATUS_PASSING, HealthStatus.HEALTH_STATUS_WARNING);
 
-    /** Whether a request wants what most want, so that the answer can be shared. */
+    /** Whether a request has no filters, so that it can use the cached response. */
     static boolean isPlain(ResolveRequest request) {
         return request.getStatusesCount() == 0
                 && request.getTagsCount() == 0
@@ -157,7 +157,7 @@ record Selection(List<LiveInstance> instances, boolean local, boolean more) {
         return live -> live.instance().getRegion().equals(request.getCallerRegion());
     }
 
-    /** The encoded answer, without its header. Fails if it is too large for one message. */
+    /** The encoded response, without its header. Fails if it is too large for one message. */
     ByteString encoded(ServiceSnapshot service) {
         long size = instances.stream()
                 .mapToLong(live -> live.encoded().size() + FRAME_BYTES)
@@ -166,7 +166,7 @@ record Selection(List<LiveInstance> instances, boolean local, boolean more) {
             throw new StoreException(
                     ErrorCode.RESULT_TOO_LARGE,
                     "instances of service " + service.name() + ": " + size + " bytes (expected: at most "
-                            + Limits.RESOLVE_BYTES + "; ask with a limit, and go on after the last one)");
+                            + Limits.RESOLVE_BYTES + "; set a limit, and continue after the last instance of each page)");
         }
         EncodedInstances bytes =
                 new EncodedInstances(ResolveResponse.INSTANCES_FIELD_NUMBER, 64 + 256 * instances.size());

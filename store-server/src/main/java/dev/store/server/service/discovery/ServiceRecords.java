@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The records of one service, as the thread of the view knows them. */
+/** The mutable records of one service and its instances. Used only by the view thread. */
 final class ServiceRecords {
     private static final int SIZE_BYTES = 600;
 
@@ -30,10 +30,10 @@ final class ServiceRecords {
     private long instanceBytes;
 
     /**
-     * Makes the records of a service of which none is known.
+     * Creates an empty set of records.
      *
-     * @param before what is shown while these are loaded: registrations that have not changed are taken over from it, so that a
-     *     load does not need all of the memory twice
+     * @param before the records that are being replaced by a reload, if any. Unchanged registrations are shared with
+     *     them, so that a reload does not need twice the memory.
      */
     ServiceRecords(String name, SharedParts parts, @Nullable ServiceRecords before) {
         this.name = name;
@@ -45,12 +45,12 @@ final class ServiceRecords {
         return name;
     }
 
-    /** All were taken: what was shown before is not needed any more. */
+    /** Releases the previous records after a reload has finished. */
     void loaded() {
         before = null;
     }
 
-    /** About what it needs of the heap. */
+    /** Estimates the heap usage. */
     long sizeBytes() {
         return service == null && instances.isEmpty() ? 0 : SIZE_BYTES + instanceBytes;
     }
@@ -85,7 +85,7 @@ final class ServiceRecords {
                 instanceBytes += of.sizeBytes();
             }
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("record of service " + name + " cannot be read: " + kind, e);
+            throw new IllegalStateException("record of service " + name + " cannot be parsed: " + kind, e);
         }
     }
 
@@ -95,10 +95,10 @@ final class ServiceRecords {
     }
 
     /**
-     * Gives an instance the present state of its node.
+     * Gives an instance the current state of its node.
      *
      * @param nodes the records of all nodes; null if there are none
-     * @param revision of the change that makes this necessary
+     * @param revision the revision of the change that requires this
      */
     void attachNode(InstanceKey key, @Nullable ServiceSnapshot nodes, long revision) {
         InstanceRecords records = instances.get(key);
@@ -121,7 +121,7 @@ final class ServiceRecords {
         return same == null ? parts.of(key, InstanceRecord.parseFrom(current.value())) : same;
     }
 
-    /** Null if nothing of the service is known any more. */
+    /** Builds a snapshot; null if the service has neither a record nor instances. */
     @Nullable
     ServiceSnapshot snapshot(long revision) {
         List<LiveInstance> live = new ArrayList<>(instances.size());

@@ -10,9 +10,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service as it is at the revision of its last change. Immutable; what is sent to many is encoded once.
+ * An immutable snapshot of a service at the revision of its last change. Messages that go to many clients are encoded
+ * once.
  *
- * <p>It also knows how it differs from the snapshot before, in encoded form: nearly all watchers have been sent that one.
+ * <p>It also caches the encoded difference from the previous snapshot, which is what nearly all watchers need.
  */
 final class ServiceSnapshot {
     private final String name;
@@ -24,11 +25,11 @@ final class ServiceSnapshot {
     private volatile @Nullable KnownService known;
 
     /**
-     * Makes a snapshot.
+     * Creates a snapshot.
      *
-     * @param instances in order of node and id
+     * @param instances sorted by node and id
      * @param wasProtected whether the service was protected before
-     * @param lastChange revision of the last change
+     * @param lastChange the revision of the last change
      */
     ServiceSnapshot(
             String name,
@@ -52,7 +53,7 @@ final class ServiceSnapshot {
             if (instance.draining()) {
                 draining++;
             } else if (!instance.neverWell()) {
-                // Those that are still starting have not failed: scaling out is no outage.
+                // Instances that are still starting have not failed, so scaling out does not trigger protection.
                 serving++;
                 healthy += instance.critical() ? 0 : 1;
             }
@@ -116,12 +117,12 @@ final class ServiceSnapshot {
         return null;
     }
 
-    /** Whether an instance gets calls, for all that is known of it: asked for or not, it is returned. */
+    /** Whether an instance should get traffic. A query without filters returns exactly these instances. */
     boolean isServing(LiveInstance live) {
         return !live.draining() && (!live.critical() || (isProtected() && !live.neverWell()));
     }
 
-    /** The service as other faces see it. */
+    /** The service as other modules see it. */
     KnownService known() {
         KnownService made = known;
         if (made == null) {
@@ -141,7 +142,7 @@ final class ServiceSnapshot {
         return made;
     }
 
-    /** What all answers about the service say, without header and instances. */
+    /** The fields that all responses about the service share, without header and instances. */
     ResolveResponse.Builder answer() {
         ResolveResponse.Builder answer = ResolveResponse.newBuilder()
                 .setKnown(true)
@@ -153,7 +154,7 @@ final class ServiceSnapshot {
         return answer;
     }
 
-    /** The encoded answer to a request without filters, without its header. */
+    /** The encoded response to a request without filters, without its header. */
     ByteString plainAnswer() {
         ByteString bytes = plainAnswer;
         if (bytes == null) {
@@ -164,15 +165,15 @@ final class ServiceSnapshot {
         return bytes;
     }
 
-    /** What a watcher is sent that was sent another snapshot last, or nothing. */
+    /** The messages for a watcher whose last snapshot is {@code before}, or that has none yet. */
     SnapshotChange changeFrom(@Nullable ServiceSnapshot before) {
         SnapshotChange known = change;
         if (known != null && known.before() == before) {
             return known;
         }
         SnapshotChange made = SnapshotChange.between(before, this);
-        // One is enough: at a time, nearly all watchers come from the same snapshot. It is not kept where it would keep
-        // a chain of old snapshots alive.
+        // Caching one difference is enough, because nearly all watchers have the same previous snapshot. Clear the
+        // previous snapshot's cache, which would otherwise keep a chain of old snapshots alive.
         if (before != null) {
             before.change = null;
         }

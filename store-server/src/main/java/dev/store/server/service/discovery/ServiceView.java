@@ -29,14 +29,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All services in memory: namespace, service, instances. Written by the thread of the feed only; others see snapshots of
- * single services, each published when a revision has been applied to it as a whole.
+ * The in-memory view of all services and their instances, by namespace. Only the feed thread writes it. Other threads
+ * read immutable snapshots of single services, which are published after a whole revision has been applied.
  */
 final class ServiceView implements RecordView {
     private static final Set<RecordKind> KINDS =
             EnumSet.of(RecordKind.INSTANCE, RecordKind.HEARTBEAT, RecordKind.CHECK, RecordKind.SERVICE);
 
-    /** A registration may grow by as much, such as a longer version, when memory is used up. */
+    /**
+     * When the memory budget is exhausted, a registration may still grow by this much, for example for a longer
+     * version.
+     */
     private static final int SLACK_BYTES = 256;
 
     private final List<KnownServices.Changes> listeners = new CopyOnWriteArrayList<>();
@@ -47,7 +50,10 @@ final class ServiceView implements RecordView {
     private Map<String, Map<String, ServiceRecords>> loading = new HashMap<>();
     private volatile Map<String, Published> published = new ConcurrentHashMap<>();
 
-    /** The snapshots of one namespace. That of the node records is kept apart, so that no list of services has it. */
+    /**
+     * The snapshots of one namespace. The snapshot of the node records is kept separately, so that it appears in no
+     * list of services.
+     */
     private static final class Published {
         private final ConcurrentSkipListMap<String, ServiceSnapshot> services = new ConcurrentSkipListMap<>();
         private final InstanceIndex index = new InstanceIndex();
@@ -79,26 +85,26 @@ final class ServiceView implements RecordView {
         listeners.add(first);
     }
 
-    /** Has one more told of changes. */
+    /** Adds a change listener. */
     void follow(KnownServices.Changes listener) {
         listeners.add(listener);
     }
 
-    /** A service as it is; null if it is not known. */
+    /** The current snapshot of a service; null if it is unknown. */
     @Nullable
     ServiceSnapshot service(String namespace, String service) {
         Published services = published.get(namespace);
         return services == null ? null : services.get(service);
     }
 
-    /** An instance as it is; null if it is not registered. */
+    /** The current state of an instance; null if it is not registered. */
     @Nullable
     LiveInstance find(String namespace, InstanceKey key) {
         ServiceSnapshot service = service(namespace, key.service());
         return service == null ? null : service.find(key);
     }
 
-    /** All services of a namespace in order of name; changes while it is looked at. */
+    /** A live view of all services in a namespace, sorted by name. */
     NavigableMap<String, ServiceSnapshot> services(String namespace) {
         Published shown = published.get(namespace);
         return shown == null ? new ConcurrentSkipListMap<>() : shown.services;
@@ -138,7 +144,7 @@ final class ServiceView implements RecordView {
         return published.keySet();
     }
 
-    /** How many services and instances there are, and how these are. */
+    /** Reports the number of services, and of instances by status. */
     void measure(Figures figures) {
         long services = 0;
         long protectedOnes = 0;
@@ -154,16 +160,17 @@ final class ServiceView implements RecordView {
                 instances[3] += summary.getDraining();
             }
         }
-        String help = "Instances by how they are.";
-        figures.gauge("store_services", "Services that are known.", services)
+        String help = "Number of instances, by health status.";
+        figures.gauge("store_services", "Number of known services.", services)
                 .gauge(
                         "store_services_protected",
-                        "Services of which so few are well that all are returned.",
+                        "Number of services below their panic threshold, for which critical instances"
+                                + " are returned too.",
                         protectedOnes)
                 .gauge("store_instances", help, instances[0], "status", "passing")
                 .gauge("store_instances", help, instances[1], "status", "warning")
                 .gauge("store_instances", help, instances[2], "status", "critical")
-                .gauge("store_instances_draining", "Instances that get no new callers.", instances[3]);
+                .gauge("store_instances_draining", "Number of draining instances, which get no new traffic.", instances[3]);
     }
 
     @Override
@@ -176,7 +183,7 @@ final class ServiceView implements RecordView {
         return memory;
     }
 
-    /** Results of checks are bounded by the instances that have them; they, and signs of life, always get in. */
+    /** Check results and heartbeats are always admitted, because the number of instances bounds them. */
     @Override
     public boolean needsMemory(String namespace, RecordKind kind, Put put) {
         return switch (kind) {
@@ -209,7 +216,7 @@ final class ServiceView implements RecordView {
         Map<String, Published> fresh = new ConcurrentHashMap<>();
         records.forEach((namespace, services) -> {
             Published shown = new Published();
-            // Nodes come first, because instances take their state.
+            // Nodes come first, because instances inherit their state.
             services.values().stream()
                     .sorted(Comparator.comparing(service -> !service.name().equals(Instances.NODES)))
                     .forEach(service -> {

@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
  * current one when the connection is writable. A slow watcher therefore holds old snapshots, but no growing queue.
  */
 final class ServiceWatch extends AnswerStream<ByteString> {
-    /** After so many messages others get their turn on the thread. */
+    /** After this many messages, the watch yields the thread to other streams. */
     private static final int MESSAGES_PER_TURN = 64;
 
     /**
-     * What is watched.
+     * The scope of a watch.
      *
-     * @param service the one service; null for all
-     * @param namesOnly no instances
+     * @param service the watched service; null for all services
+     * @param namesOnly whether to send service summaries without instances
      * @param nodes whether a watch of all services includes the records of nodes
      */
     record Wanted(String namespace, @Nullable String service, boolean namesOnly, boolean nodes) {
@@ -46,12 +46,12 @@ final class ServiceWatch extends AnswerStream<ByteString> {
     private volatile boolean allChanged = true;
     private volatile boolean started;
 
-    // Only touched by the pump.
+    // Accessed only by the stream's send loop.
     private final Map<String, ServiceSnapshot> sent = new HashMap<>();
     private final ArrayDeque<ByteString> messages = new ArrayDeque<>();
     /**
-     * All names to look at, when anything may have changed. They do not go through the set of changed ones, which would stay as large
-     * as it ever was, and be searched as a whole for each later change.
+     * The names to check when any service may have changed. They bypass the set of changed names, because that set
+     * never shrinks its table, and every later change would have to scan all of it.
      */
     private Iterator<String> listed = Collections.emptyIterator();
 
@@ -80,7 +80,7 @@ final class ServiceWatch extends AnswerStream<ByteString> {
         }
         changed.add(service);
         if (unread.isTooLong()) {
-            fail(Unread.refusal("watch of services", "watch again from the last revision"));
+            fail(Unread.refusal("service watch", "watch again from the last revision"));
             return;
         }
         wake();
@@ -91,7 +91,7 @@ final class ServiceWatch extends AnswerStream<ByteString> {
         wake();
     }
 
-    /** The node stops. */
+    /** Closes the watch because the node is stopping. */
     void stop() {
         fail(new StoreException(ErrorCode.NOT_READY, "the member is stopping"));
     }
@@ -127,7 +127,7 @@ final class ServiceWatch extends AnswerStream<ByteString> {
 
     private @Nullable ByteString next() {
         while (messages.isEmpty()) {
-            // Before the snapshots, so that they show at least this revision.
+            // Read the revision before the snapshots, so that they show at least this revision.
             long reached = sources.reached().getAsLong();
             if (allChanged) {
                 allChanged = false;
@@ -158,7 +158,7 @@ final class ServiceWatch extends AnswerStream<ByteString> {
         Iterator<String> names = changed.iterator();
         String name = names.hasNext() ? names.next() : null;
         if (name != null) {
-            // Before looking, so that what changes afterwards is noted again.
+            // Remove the name before reading the service, so that a later change adds it again.
             names.remove();
         }
         return name;

@@ -17,7 +17,7 @@ final class SharedParts {
 
     private final Map<Object, Object> known = new HashMap<>();
 
-    /** The same record with shared parts. */
+    /** Returns an equal record whose parts are interned. */
     InstanceRecord of(InstanceKey key, InstanceRecord record) {
         Instance read = record.getInstance();
         Instance.Builder instance = read.toBuilder()
@@ -48,8 +48,8 @@ final class SharedParts {
                 .build();
     }
 
-    /** A part as it was seen first. */
-    @SuppressWarnings("unchecked") // Equal objects are of one class: texts, ports, checks.
+    /** Returns the canonical instance of a value. */
+    @SuppressWarnings("unchecked") // Equal strings, ports and checks have the same class.
     private <T> T one(T part) {
         if (part instanceof String text && text.length() > TEXT_CHARACTERS) {
             return part;

@@ -12,13 +12,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What leads from one snapshot of a service to another, as encoded messages of a watch.
+ * The difference between two snapshots of a service, as encoded watch messages.
  *
- * @param before what was sent before; null for nothing
+ * @param before the snapshot that the watcher has; null if it has none
  * @param messages encoded {@link WatchServicesResponse}s, in order
  */
 record SnapshotChange(@Nullable ServiceSnapshot before, List<ByteString> messages) {
-    /** Instances go into further messages past this, so that no message grows without bound. */
+    /** A new message is started beyond this size, which bounds the size of each message. */
     private static final int MESSAGE_BYTES = 256 * 1024;
 
     static SnapshotChange between(@Nullable ServiceSnapshot before, ServiceSnapshot after) {
@@ -44,7 +44,7 @@ record SnapshotChange(@Nullable ServiceSnapshot before, List<ByteString> message
         return new SnapshotChange(before, messages.finish());
     }
 
-    /** The message about a service that is known no more. */
+    /** The messages that announce the deletion of a service. */
     static List<ByteString> forgotten(ServiceSnapshot before, long revision) {
         Messages messages = new Messages(revision);
         before.instances().forEach(messages::removed);
@@ -99,7 +99,7 @@ record SnapshotChange(@Nullable ServiceSnapshot before, List<ByteString> message
         }
     }
 
-    /** Writes what stands before an encoded message in a field. */
+    /** Writes the protobuf tag and length that precede an embedded message. */
     static void writeHead(ByteArrayOutputStream out, int field, int bytes) {
         try {
             CodedOutputStream coded = CodedOutputStream.newInstance(out, 16);

@@ -3,7 +3,10 @@ package dev.store.server.service.discovery;
 import dev.store.api.v1.Check;
 import dev.store.api.v1.HealthStatus;
 
-/** Turns single results into a status: a check must succeed or fail so often in a row to change it. */
+/**
+ * Turns probe results into a check status. The status changes only after the configured number of consecutive successes
+ * or failures.
+ */
 final class Thresholds {
     private final int neededSuccesses;
     private final int neededFailures;

@@ -10,8 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses registrations that a member of an older version would get wrong, until a rolling upgrade is complete. Such a member would
- * not renew the TTL of a check, would probe without TLS or at the wrong port, and would list node records as a service.
+ * Rejects registrations that an older member would handle incorrectly, until a rolling upgrade is complete. Such a
+ * member would not renew the TTL of a check, would probe without TLS or at the wrong port, and would list node records
+ * as a service.
  */
 final class UpgradeRules {
     private static final int OLD_WEIGHT_MAX = 10_000;
