@@ -13,18 +13,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A route with a single match and with everything that it inherits filled in. Proxies, gRPC clients, the Java client and
+ * A route with a single match and with all inherited settings filled in. Proxies, gRPC clients, the Java client and
  * {@code explain} all derive their routing from these, which is why they agree.
  *
  * @param paths conditions that the path must all meet; never empty
  * @param conditions the other conditions; its path fields are unset
  * @param action the label, targets, rules and changes. Targets and the mirror name their service, subsets are named
- *     {@code SUBSET@SERVICE} after the policy that defines them, and weights add up to {@link #TOTAL_WEIGHT}. The paths of its rewrite
- *     and its redirect are unset.
+ *     {@code SUBSET@SERVICE} after the policy that defines them, and weights add up to {@link #TOTAL_WEIGHT}. The paths
+ *     of its rewrite and its redirect are unset.
  * @param change how the rewrite or the redirect changes the path
- * @param bucket names the token bucket of the rate limit: {@code SERVICE} or {@code SERVICE/ROUTE}; empty without a limit
+ * @param bucket names the token bucket of the rate limit: {@code SERVICE} or {@code SERVICE/ROUTE}; empty without a
+ *     limit
  * @param hashHeader the header for consistent hashing; empty if there is none
- * @param followed the routes of other services that were merged into this one, described for people
+ * @param followed human-readable names of the routes of other services that were merged into this one
  */
 public record FlatRoute(
         List<PathCondition> paths,

@@ -4,9 +4,9 @@ import dev.store.api.v1.TrafficVersion;
 import dev.store.server.core.canary.GrayRule;
 
 /**
- * A version of a policy that only some callers follow.
+ * The canary version of a traffic policy, which applies only to some callers.
  *
- * @param rule chooses them
- * @param ruleBytes the size of the rule as it is stored
+ * @param rule selects those callers
+ * @param ruleBytes the stored size of the rule
  */
 public record GrayPolicy(TrafficVersion version, GrayRule rule, int ruleBytes) {}

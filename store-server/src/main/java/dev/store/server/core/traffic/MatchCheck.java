@@ -44,7 +44,7 @@ final class MatchCheck {
             regex(path + ".pathRegex", match.getPathRegex());
         }
         if (paths > 1) {
-            problems.add(path, "names " + paths + " paths (expected: one of path, pathPrefix, pathRegex)");
+            problems.add(path, "has " + paths + " path conditions (expected: only one of path, pathPrefix, pathRegex)");
         }
         for (int i = 0; i < match.getMethodsCount(); i++) {
             text(path + ".methods[" + i + "]", match.getMethods(i), METHOD, "a method such as GET");
@@ -74,7 +74,7 @@ final class MatchCheck {
         conditions +=
                 1 + match.getMethodsCount() + match.getHostsCount() + match.getHeadersCount() + match.getQueryCount();
         if (conditions > Limits.TRAFFIC_CONDITIONS && before <= Limits.TRAFFIC_CONDITIONS) {
-            problems.add(path, "one too many (expected: at most " + Limits.TRAFFIC_CONDITIONS + " conditions)");
+            problems.add(path, "too many conditions in the policy (expected: at most " + Limits.TRAFFIC_CONDITIONS + " conditions)");
         }
     }
 
@@ -85,7 +85,7 @@ final class MatchCheck {
                 + (match.getRegex().isEmpty() ? 0 : 1)
                 + (match.hasPresent() ? 1 : 0);
         if (tests > 1) {
-            problems.add(path, tests + " tests (expected: one of exact, prefix, suffix, regex, present)");
+            problems.add(path, tests + " comparisons (expected: only one of exact, prefix, suffix, regex, present)");
         }
         if (!match.getRegex().isEmpty()) {
             regex(path + ".regex", match.getRegex());
@@ -98,13 +98,13 @@ final class MatchCheck {
 
     void path(String path, String value) {
         if (!value.startsWith("/") || value.indexOf('?') >= 0 || value.indexOf('#') >= 0) {
-            problems.add(path, PrintableText.of(value) + " (expected: / first, and no query)");
+            problems.add(path, PrintableText.of(value) + " (expected: a path that starts with / and has no query)");
         } else if (value.indexOf(' ') >= 0) {
             problems.add(path, PrintableText.of(value) + " (expected: %20 for a space)");
         }
     }
 
-    /** Where calls are sent on to; empty for where they went. */
+    /** Validates the host of a rewrite or redirect. Empty keeps the original host. */
     void host(String path, String value) {
         if (!value.isEmpty()) {
             text(path, value, AUTHORITY, "a host such as api.example.com or api:8080");
@@ -122,11 +122,11 @@ final class MatchCheck {
             RegexText.compile(regex);
         } catch (PatternSyntaxException e) {
             problems.add(
-                    path, PrintableText.of(regex) + ": " + e.getDescription() + " (expected: an expression of RE2)");
+                    path, PrintableText.of(regex) + ": " + e.getDescription() + " (expected: an RE2 regular expression)");
         }
     }
 
-    /** Those of a route; one that is open if it names none. */
+    /** The matches of a route. A route without matches gets one that matches every call. */
     static List<TrafficMatch> of(TrafficRoute route) {
         return route.getMatchesCount() == 0 ? List.of(TrafficMatch.getDefaultInstance()) : route.getMatchesList();
     }

@@ -44,7 +44,7 @@ final class PolicyCheck {
         this.rules = new RulesCheck(problems);
     }
 
-    /** Finds problems. */
+    /** Adds all validation errors of the policy to the collected problems. */
     void run() {
         if (policy.getSerializedSize() > Limits.TRAFFIC_POLICY_BYTES) {
             problems.add(
@@ -83,7 +83,7 @@ final class PolicyCheck {
         }
         once(path + ".name", subset.getName(), subsets);
         if (subset.getVersion().isEmpty() && subset.getTagsCount() == 0 && subset.getMetadataCount() == 0) {
-            problems.add(path, "names no instances (expected: version, tags or metadata)");
+            problems.add(path, "selects no instances (expected: version, tags or metadata)");
         }
     }
 
@@ -121,10 +121,10 @@ final class PolicyCheck {
             String place = path + "[" + i + "]";
             target(place, target.getService(), target.getSubset());
             if (!seen.add(List.of(service(target.getService()), target.getSubset()))) {
-                problems.add(place, "leads where another target does (expected: each once)");
+                problems.add(place, "duplicates another target (expected: each target at most once)");
             }
             if (!target.hasWeight() && route.getTargetsCount() > 1) {
-                problems.add(place + ".weight", "is missing (expected: a share of 0 to 100 for each target)");
+                problems.add(place + ".weight", "is missing (expected: a weight of 0 to 100 for each target)");
                 whole = false;
             } else if (!between(place + ".weight", target.getWeight(), 0, TrafficShares.WHOLE)) {
                 whole = false;
@@ -152,7 +152,7 @@ final class PolicyCheck {
                     path + ".subset",
                     PrintableText.of(subset) + " (expected: "
                             + (subsets.isEmpty()
-                                    ? "a name that stands under subsets; there are none"
+                                    ? "a name defined under subsets, but the policy defines none"
                                     : "one of " + String.join(", ", subsets) + Suggestion.forName(subset, subsets))
                             + ")");
         }
@@ -161,10 +161,10 @@ final class PolicyCheck {
     private void redirect(String path, TrafficRoute route) {
         TrafficRedirect redirect = route.getRedirect();
         if (route.getTargetsCount() > 0 || route.hasRewrite() || route.hasMirror()) {
-            problems.add(path + ".redirect", "stands beside targets, rewrite or mirror (expected: alone)");
+            problems.add(path + ".redirect", "cannot be combined with targets, rewrite or mirror (expected: redirect alone)");
         }
         if (redirect.getHost().isEmpty() && redirect.getPath().isEmpty() && !redirect.getHttps()) {
-            problems.add(path + ".redirect", "leads nowhere (expected: host, path or https)");
+            problems.add(path + ".redirect", "has no destination (expected: host, path or https)");
         }
         matches.host(path + ".redirect.host", redirect.getHost());
         if (!redirect.getPath().isEmpty()) {
@@ -201,7 +201,7 @@ final class PolicyCheck {
             matches.headerName("hashHeader", policy.getHashHeader());
             if (policy.getBalancing() != Balancing.BALANCING_CONSISTENT_HASH
                     && policy.getBalancing() != Balancing.BALANCING_UNSPECIFIED) {
-                problems.add("hashHeader", "is used by nobody (expected: balancing: consistent-hash)");
+                problems.add("hashHeader", "has no effect with this balancing (expected: balancing: consistent-hash)");
             }
         }
         between("breaker.maxConnections", policy.getBreaker().getMaxConnections(), 0, Integer.MAX_VALUE);
@@ -237,7 +237,8 @@ final class PolicyCheck {
                 problems.add(
                         path,
                         PrintableText.of(name)
-                                + " (expected: a name of certificates, such as payments.example.com or spiffe://example.com/payments)");
+                                + " (expected: a name in a certificate, such as payments.example.com or"
+                                        + " spiffe://example.com/payments)");
             }
             once(path, name, names);
         }
@@ -245,7 +246,7 @@ final class PolicyCheck {
 
     private void once(String path, String name, Set<String> seen) {
         if (!seen.add(name)) {
-            problems.add(path, PrintableText.of(name) + " stands twice (expected: once)");
+            problems.add(path, PrintableText.of(name) + " appears twice (expected: once)");
         }
     }
 

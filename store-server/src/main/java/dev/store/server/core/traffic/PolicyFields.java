@@ -19,11 +19,12 @@ final class PolicyFields {
     private static final Map<Descriptor, PolicyFields> KNOWN = new ConcurrentHashMap<>();
 
     /**
-     * A field.
+     * A field of a policy.
      *
-     * @param name as manuals write it
-     * @param descriptor where its value goes
-     * @param within part of the message that has it: the rules stand beside all else; null if it is the message itself
+     * @param name the documented name
+     * @param descriptor the protobuf field that receives the value
+     * @param within the nested message that contains the field, because users write the rules inline; null if the field
+     *     belongs to the message itself
      */
     record Field(
             String name,
@@ -73,13 +74,13 @@ final class PolicyFields {
         return KNOWN.computeIfAbsent(message, PolicyFields::new);
     }
 
-    /** The field that somebody means; null if there is none. */
+    /** The field for a name as a user wrote it; null if there is none. */
     @Nullable
     Field find(String written) {
         return byPlainName.get(plain(written));
     }
 
-    /** All names as manuals write them. */
+    /** The documented names of all fields. */
     Collection<String> names() {
         return names.keySet();
     }

@@ -67,7 +67,7 @@ final class PolicyReader {
                         "no such field (expected: " + String.join(", ", fields.names())
                                 + Suggestion.forName(entry.getKey(), fields.names()) + ")");
             } else if (!seen.add(field)) {
-                problems.add(place + field.name(), "stands twice (expected: once)");
+                problems.add(place + field.name(), "appears twice (expected: once)");
             } else {
                 Message.Builder owner = field.within() == null ? target : target.getFieldBuilder(field.within());
                 field(place + field.name(), entry.getValue(), field, owner);
@@ -79,7 +79,7 @@ final class PolicyReader {
         FieldDescriptor descriptor = field.descriptor();
         boolean part = descriptor.isRepeated() || descriptor.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
         if (part && value.isNull()) {
-            // A part of which all lines are commented out.
+            // A section whose lines are all commented out.
             return;
         }
         if (descriptor.isMapField()) {
@@ -105,12 +105,12 @@ final class PolicyReader {
 
     private boolean isMapping(String path, JsonNode value) {
         if (!value.isObject()) {
-            problems.add(path, shown(value) + " (expected: fields)");
+            problems.add(path, shown(value) + " (expected: a mapping)");
         }
         return value.isObject();
     }
 
-    /** Names with texts. */
+    /** Reads a map of strings. */
     private void texts(String path, JsonNode value, FieldDescriptor descriptor, Message.Builder target) {
         if (!isMapping(path, value)) {
             return;
@@ -151,7 +151,7 @@ final class PolicyReader {
         }
     }
 
-    /** Whether a list may also be written as its names with the rest of each item. */
+    /** Whether a list may also be written as a mapping from each item's name to its other fields. */
     private static boolean isNamed(FieldDescriptor descriptor) {
         return descriptor.getMessageType().equals(TrafficSubset.getDescriptor())
                 || descriptor.getMessageType().equals(TrafficValueMatch.getDescriptor());
@@ -160,10 +160,10 @@ final class PolicyReader {
     private void named(String path, JsonNode value, FieldDescriptor descriptor, Message.Builder target) {
         JsonNode name = value.get("name");
         if (name != null && name.isValueNode()) {
-            // One item without its dash, or something that is called "name": who knows.
+            // Ambiguous: either a list item that lacks its dash, or an item that is called "name".
             problems.add(
                     path,
-                    "a name among names (expected: a list, each item with a dash: - name: " + name.asText() + ")");
+                    "the key name is ambiguous here (expected: a list, each item with a dash: - name: " + name.asText() + ")");
             return;
         }
         for (Map.Entry<String, JsonNode> entry : value.properties()) {
@@ -186,7 +186,7 @@ final class PolicyReader {
     private @Nullable Object scalar(String path, JsonNode written, PolicyFields.Field field) {
         JsonNode value = WrittenScalar.typed(written);
         if (!value.isValueNode() || value.isNull()) {
-            problems.add(path, shown(value) + " (expected: one value)");
+            problems.add(path, shown(value) + " (expected: a single value)");
             return null;
         }
         return switch (field.descriptor().getJavaType()) {
@@ -210,13 +210,13 @@ final class PolicyReader {
 
     private @Nullable String text(String path, JsonNode value) {
         if (!value.isValueNode() || value.isNull()) {
-            problems.add(path, shown(value) + " (expected: a text)");
+            problems.add(path, shown(value) + " (expected: a string)");
             return null;
         }
         String text = (asWritten ? value : WrittenScalar.typed(value)).asText();
         if (text.length() > LONGEST || text.chars().anyMatch(c -> Character.isISOControl(c) || isHalf((char) c))) {
             problems.add(
-                    path, shown(value) + " (expected: at most " + LONGEST + " characters, none of them unprintable)");
+                    path, shown(value) + " (expected: at most " + LONGEST + " printable characters)");
             return null;
         }
         return text;
@@ -231,7 +231,7 @@ final class PolicyReader {
         Duration time = TimeText.parse(value.asText());
         if (time == null) {
             String unit = value.isNumber() ? " has no unit" : "";
-            problems.add(path, shown(value) + unit + " (expected: a time such as 500ms, 2s or 1m)");
+            problems.add(path, shown(value) + unit + " (expected: a duration such as 500ms, 2s or 1m)");
             return null;
         }
         return time.toMillis();
@@ -276,10 +276,10 @@ final class PolicyReader {
     private static String shown(JsonNode value) {
         return value.isValueNode()
                 ? value.isNull() ? "nothing" : PrintableText.of(value.asText())
-                : value.isArray() ? "a list" : "fields";
+                : value.isArray() ? "a list" : "a mapping";
     }
 
-    /** Names as part of a place. */
+    /** Escapes a name for use in the position of an error. */
     private static String safe(String name) {
         String shown = PrintableText.of(name);
         return shown.substring(1, shown.length() - 1);

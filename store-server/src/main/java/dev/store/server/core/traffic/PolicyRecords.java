@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The records of one policy that a revision has written, or that a load has come across. */
+/** The records of one policy, collected from one revision or from a reload. */
 final class PolicyRecords {
     private static final Logger LOG = LoggerFactory.getLogger(PolicyRecords.class);
 
@@ -27,12 +27,14 @@ final class PolicyRecords {
     private final String service;
     private final ConfigRecord entry;
 
-    /** Those that are in use; null for one that says no policy. */
+    /** The versions in use, by number. The value is null if the content is not a valid policy. */
     private final Map<Long, @Nullable TrafficVersion> versions = new HashMap<>();
 
     private @Nullable ConfigGrayRecord gray;
 
-    /** @param entry the record that says which versions are in use */
+    /**
+     * @param entry the entry record, which names the versions in use
+     */
     PolicyRecords(PolicyRule rule, String namespace, String service, KeyRecord entry) {
         this.rule = rule;
         this.namespace = namespace;
@@ -40,7 +42,7 @@ final class PolicyRecords {
         this.entry = parse(ConfigRecord.parser(), entry);
     }
 
-    /** Takes a version, or the rule of a gray release. */
+    /** Adds the record of a version or of a canary release. */
     void add(RecordKind kind, ByteString key, KeyRecord row) {
         if (kind == RecordKind.CONFIG_GRAY) {
             gray = parse(ConfigGrayRecord.parser(), row);
@@ -56,13 +58,13 @@ final class PolicyRecords {
         return entry.getDeleted() ? 0 : entry.getNewestVersion();
     }
 
-    /** The version for everybody, where it was {@code before} until these records came. */
+    /** The stable version after these records are applied, given the one {@code before}. */
     @Nullable
     TrafficVersion newest(@Nullable TrafficVersion before) {
         return newestNumber() == 0 ? null : versions.getOrDefault(newestNumber(), before);
     }
 
-    /** The same for the gray release. */
+    /** The canary release after these records are applied, given the one {@code before}. */
     @Nullable
     GrayPolicy gray(@Nullable GrayPolicy before) {
         if (entry.getGrayVersion() == 0) {
@@ -90,9 +92,9 @@ final class PolicyRecords {
                     .setRevision(row.modRevision())
                     .build();
         } catch (StoreException e) {
-            // Published before there were policies.
+            // The entry was published before this group was reserved for traffic policies.
             LOG.warn(
-                    "an entry steers no calls: namespace={} entry={} version={}: {}",
+                    "ignoring an entry that is not a valid traffic policy: namespace={} entry={} version={}: {}",
                     namespace,
                     name(),
                     number,
@@ -105,7 +107,7 @@ final class PolicyRecords {
         try {
             return parser.parseFrom(row.value());
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("a record of configuration entry " + name() + " cannot be read", e);
+            throw new IllegalStateException("a record of configuration entry " + name() + " cannot be parsed", e);
         }
     }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads traffic policies from the configuration entries that hold them. */
 public final class PolicyRule {
-    /** Group of the entries, each named as its service. */
+    /** The configuration group of traffic policies. Each entry is named after its service. */
     public static final String GROUP = "store.traffic";
 
     private static final Set<String> STATUSES = Arrays.stream(Status.Code.values())
@@ -32,15 +32,17 @@ public final class PolicyRule {
 
     private final ContentTrees trees;
 
-    /** @param trees reads the contents of entries */
+    /**
+     * @param trees parses the content of entries
+     */
     public PolicyRule(ContentTrees trees) {
         this.trees = trees;
     }
 
     /**
-     * The policy in a YAML or JSON text. It is checked only as far as every version has checked stored policies.
+     * Parses a stored policy from YAML or JSON. It applies only the checks that every release has applied.
      *
-     * @throws dev.store.api.error.StoreException if the text is not a policy
+     * @throws dev.store.api.error.StoreException if the content is not a policy
      */
     public TrafficPolicy read(String service, ConfigType type, ByteString content) {
         JsonNode tree = trees.tree(GROUP, service, type, content);
@@ -53,10 +55,10 @@ public final class PolicyRule {
     }
 
     /**
-     * The policy in a text that is about to be published.
+     * Parses and fully validates a policy that is about to be published.
      *
      * @param notes receives warnings about values that do not mean what they seem to
-     * @throws dev.store.api.error.StoreException if the text must not be published
+     * @throws dev.store.api.error.StoreException if the policy must not be published
      */
     public TrafficPolicy readDraft(String service, ConfigType type, ByteString content, Consumer<String> notes) {
         TrafficPolicy policy = read(service, trees.tree(GROUP, service, type, content), true, notes);
@@ -72,11 +74,11 @@ public final class PolicyRule {
         PolicyReader reader = new PolicyReader(problems, asWritten);
         TrafficPolicy policy = TrafficPolicy.getDefaultInstance();
         if (tree == null) {
-            problems.add("", "text, or several documents (expected: one document of YAML or JSON)");
+            problems.add("", "plain text or multiple documents (expected: a single YAML or JSON document)");
         } else {
             policy = reader.read(tree);
             if (!policy.getService().isEmpty() && !policy.getService().equals(service)) {
-                problems.add("service", policy.getService() + " (expected: " + service + ", as its entry is named)");
+                problems.add("service", policy.getService() + " (expected: " + service + ", the name of its entry)");
             }
             policy = inOneSpelling(policy.toBuilder().setService(service));
             if (problems.isEmpty()) {

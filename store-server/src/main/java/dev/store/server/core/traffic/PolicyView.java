@@ -26,15 +26,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** All policies in memory, read from the entries of their group. */
+/** The in-memory view of all traffic policies, parsed from the configuration entries of their group. */
 public final class PolicyView implements RecordView, TrafficPolicies {
 
     private static final Set<RecordKind> KINDS =
             EnumSet.of(RecordKind.CONFIG, RecordKind.CONFIG_VERSION, RecordKind.CONFIG_GRAY);
 
     /**
-     * What a policy needs beside its fields, and how much more these need than encoded. {@code PolicyMemoryTest} compares it with the heap;
-     * long texts need less.
+     * The fixed heap overhead of a policy. The factor below is the ratio of heap size to encoded size, which is lower
+     * for long strings. {@code PolicyMemoryTest} compares the estimate with the real heap.
      */
     private static final long POLICY_BYTES = 60;
 
@@ -42,7 +42,7 @@ public final class PolicyView implements RecordView, TrafficPolicies {
 
     private record Place(String namespace, String service) {}
 
-    /** Those of one namespace, by service. */
+    /** The policies of one namespace, by service. */
     private record Policies(NavigableMap<String, TrafficVersion> newest, Map<String, GrayPolicy> grays) {
         Policies() {
             this(new ConcurrentSkipListMap<>(), new ConcurrentHashMap<>());
@@ -54,12 +54,14 @@ public final class PolicyView implements RecordView, TrafficPolicies {
     private final ViewMemory memory = ViewMemory.part("traffic policies", 32);
     private volatile Map<String, Policies> shown = new ConcurrentHashMap<>();
 
-    // Only touched by the thread of the feed.
+    // Accessed only by the feed thread.
     private Map<Place, PolicyRecords> loading = new HashMap<>();
 
     private long heldBytes;
 
-    /** @param rule reads contents */
+    /**
+     * @param rule parses policies
+     */
     public PolicyView(PolicyRule rule) {
         this.rule = rule;
     }
@@ -86,7 +88,7 @@ public final class PolicyView implements RecordView, TrafficPolicies {
         listeners.add(listener);
     }
 
-    /** How many there are. */
+    /** The number of policies in all namespaces. */
     public int count() {
         return shown.values().stream()
                 .mapToInt(policies -> policies.newest.size())
@@ -114,7 +116,7 @@ public final class PolicyView implements RecordView, TrafficPolicies {
                 : kind == RecordKind.CONFIG && policy(namespace, place.service) == null;
     }
 
-    /** Whose policy a record belongs to; null if it is another entry. */
+    /** The service whose policy a record belongs to; null if the record belongs to another entry. */
     private static @Nullable Place place(String namespace, RecordKind kind, ByteString key) {
         return key.startsWith(RecordKey.of(kind, PolicyRule.GROUP))
                 ? new Place(namespace, RecordKey.parts(key, 2).get(1))
@@ -131,7 +133,7 @@ public final class PolicyView implements RecordView, TrafficPolicies {
         collect(loading, namespace, kind, key, present);
     }
 
-    /** An entry must come before its other records, as it does in the order of keys. */
+    /** An entry record must precede the entry's other records, as it does in key order. */
     private void collect(
             Map<Place, PolicyRecords> to, String namespace, RecordKind kind, ByteString key, KeyRecord row) {
         Place place = place(namespace, kind, key);
@@ -195,7 +197,7 @@ public final class PolicyView implements RecordView, TrafficPolicies {
     private void show(Map<String, Policies> all, Place place, PolicyRecords records) {
         Policies policies = all.computeIfAbsent(place.namespace, name -> new Policies());
         heldBytes -= bytes(policies, place.service);
-        // In this order, so that who follows a gray version that is promoted never finds the old one.
+        // Update in this order, so that a canary caller never sees the old version during a promotion.
         policies.newest.compute(place.service, (service, before) -> records.newest(before));
         policies.grays.compute(place.service, (service, before) -> records.gray(before));
         heldBytes += bytes(policies, place.service);

@@ -18,10 +18,10 @@ final class Problems {
     private int more;
 
     /**
-     * Notes something.
+     * Adds an error.
      *
-     * @param path such as {@code routes[2].targets[0].weight}
-     * @param reason the value, and in brackets what was expected
+     * @param path its position, such as {@code routes[2].targets[0].weight}
+     * @param reason the value, followed by the expectation in parentheses
      */
     void add(String path, String reason) {
         if (found.size() < SHOWN) {
@@ -35,7 +35,7 @@ final class Problems {
         return found.isEmpty();
     }
 
-    /** Refuses the policy of a service if something is wrong with it. */
+    /** Throws {@code SCHEMA_VIOLATED} if any error was collected. */
     void refuse(String service) {
         if (found.isEmpty()) {
             return;

@@ -54,7 +54,7 @@ public final class ResolvedPolicy {
         return routes;
     }
 
-    /** The routes of other services that could not be merged, described for people. */
+    /** Human-readable notes on the routes of other services that could not be merged. */
     public Set<String> notes() {
         return notes;
     }
@@ -162,7 +162,7 @@ public final class ResolvedPolicy {
             return List.of();
         }
         if (chain.size() > Limits.TRAFFIC_MERGED_DEPTH || steps >= MAX_STEPS) {
-            notes.add("the policy of " + service + " is ignored, because too many policies lead up to it");
+            notes.add("the policy of " + service + " is ignored, because the chain of policies that leads to it is too long");
             return List.of();
         }
         used.put(service, other);

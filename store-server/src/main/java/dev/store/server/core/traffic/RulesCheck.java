@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 final class RulesCheck {
     private static final long DAY_MS = 86_400_000;
     private static final Pattern HTTP_STATUS = Pattern.compile("[45][0-9][0-9]|[45]xx");
-    /** Conditions of another kind than a status. */
+    /** The retry conditions other than HTTP status codes. */
     private static final Set<String> CONDITIONS = retryConditions();
 
     private final Problems problems;
@@ -37,7 +37,9 @@ final class RulesCheck {
         return conditions;
     }
 
-    /** @param place of the rules, with a dot at its end unless it is empty */
+    /**
+     * @param place the position of the rules; either empty or with a trailing dot
+     */
     void rules(String place, TrafficRules rules) {
         time(place + "timeout", rules.getTimeoutMs(), DAY_MS);
         if (rules.hasRetry()) {
@@ -71,8 +73,8 @@ final class RulesCheck {
             if (!CONDITIONS.contains(on) && !HTTP_STATUS.matcher(on).matches()) {
                 problems.add(
                         path + ".on[" + i + "]",
-                        PrintableText.of(on) + " (expected: a status of gRPC such as unavailable, one of HTTP such as"
-                                + " 503 or 5xx, connect-failure or reset" + near(on, CONDITIONS) + ")");
+                        PrintableText.of(on) + " (expected: a gRPC status such as unavailable, an HTTP status such as 503 or"
+                                + " 5xx, connect-failure or reset" + near(on, CONDITIONS) + ")");
             }
         }
     }
@@ -86,10 +88,10 @@ final class RulesCheck {
         between(path + ".abortPercent", fault.getAbortPercent(), 0, 100);
         time(path + ".delay", fault.getDelayMs(), DAY_MS);
         if ((fault.getDelayPercent() == 0) != (fault.getDelayMs() == 0)) {
-            problems.add(path + ".delay", "without its other half (expected: delay and delayPercent)");
+            problems.add(path + ".delay", "is incomplete (expected: both delay and delayPercent)");
         }
         if ((fault.getAbortPercent() == 0) != (fault.getAbortStatus() == 0)) {
-            problems.add(path + ".abortStatus", "without its other half (expected: abortStatus and abortPercent)");
+            problems.add(path + ".abortStatus", "is incomplete (expected: both abortStatus and abortPercent)");
         } else if (fault.getAbortStatus() != 0) {
             between(path + ".abortStatus", fault.getAbortStatus(), 200, 599);
         }
@@ -102,7 +104,7 @@ final class RulesCheck {
         between(path, headers.getSetCount() + headers.getAddCount(), 0, Limits.TRAFFIC_HEADERS);
     }
 
-    /** For one header that it cannot change, a proxy refuses the routes of all services. */
+    /** Rejects changes to the host header. One such change would make a proxy reject the routes of all services. */
     private void header(String path, String name) {
         new MatchCheck(problems).headerName(path, name);
         if (name.equalsIgnoreCase("host")) {

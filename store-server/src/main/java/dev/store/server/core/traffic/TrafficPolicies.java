@@ -15,13 +15,13 @@ public interface TrafficPolicies {
     @Nullable
     TrafficVersion policy(String namespace, String service);
 
-    /** All policies of a namespace by service; changes while it is looked at. */
+    /** A live view of all policies in a namespace, by service. */
     NavigableMap<String, TrafficVersion> policies(String namespace);
 
-    /** The gray releases of a namespace by service; changes while it is looked at. */
+    /** A live view of the canary releases in a namespace, by service. */
     Map<String, GrayPolicy> grays(String namespace);
 
-    /** The policy of a service that a caller is to follow; null if there is none for it. */
+    /** The policy version that applies to a caller; null if there is none. */
     default @Nullable TrafficVersion policyFor(Instance caller, String namespace, String service) {
         GrayPolicy gray = grays(namespace).get(service);
         return gray != null && gray.rule().chooses(caller) ? gray.version() : policy(namespace, service);

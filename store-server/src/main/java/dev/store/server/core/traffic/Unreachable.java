@@ -33,8 +33,8 @@ final class Unreachable {
             if (by >= 0) {
                 problems.add(
                         "routes[" + i + "]",
-                        "no call comes here, route " + RouteMatching.label(policy.getRoutes(by), by)
-                                + " before takes them all (expected: the narrower route first)");
+                        "is unreachable, because the earlier route " + RouteMatching.label(policy.getRoutes(by), by)
+                                + " matches all its calls (expected: the narrower route first)");
                 return;
             }
             for (TrafficMatch match : matches) {
@@ -44,7 +44,7 @@ final class Unreachable {
         }
     }
 
-    /** The route before that takes whatever fulfils a match; -1 if there is none. */
+    /** The index of an earlier route that matches every call of this match; -1 if there is none. */
     private int coveredBy(TrafficMatch match) {
         for (Earlier one : earlier) {
             if (covers(one, match)) {

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** One call that waits until a latch has reached zero. */
 final class AwaitLatchCall extends WaitingCall<AwaitLatchResponse> {
-    /** In place of how many countdowns are to come. */
+    /** Used instead of the remaining count if the latch does not exist. */
     private static final int GONE = -1;
 
     private final LockId latch;
@@ -60,7 +60,7 @@ final class AwaitLatchCall extends WaitingCall<AwaitLatchResponse> {
         int remaining = parts.gatherings().read(latch, state -> state.latch == null ? 0 : state.latch.getRemaining());
         return new StoreException(
                 ErrorCode.WAIT_TIMEOUT,
-                "latch \"" + latch.name() + "\": " + remaining + " countdowns are still to come after " + waitMs
+                "latch \"" + latch.name() + "\": " + remaining + " countdowns remain after " + waitMs
                         + " ms (expected: 0)");
     }
 }

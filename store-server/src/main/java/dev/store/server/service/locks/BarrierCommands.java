@@ -15,7 +15,7 @@ import dev.store.raft.v1.OpenBarrier;
 import dev.store.server.core.records.RecordCommand;
 import java.util.Map;
 
-/** The transactions of double barriers, each one command. */
+/** Builds the transactions of double barriers. Each is one command. */
 final class BarrierCommands {
     private static final String OPEN = "open";
     private static final String LATCH = "latch";
@@ -25,9 +25,9 @@ final class BarrierCommands {
     /**
      * A party of a barrier.
      *
-     * @param caller who calls for it
-     * @param parties how many it waits for
-     * @param call a random number of this call
+     * @param caller the caller that acts for this party
+     * @param parties the number of parties that it waits for
+     * @param call a random id of this call
      */
     record Party(Caller caller, LockId barrier, String owner, long leaseId, int parties, long call) {
         ByteString key() {
@@ -48,7 +48,7 @@ final class BarrierCommands {
         return RecordKey.parts(key, 2).get(1).equals(LATCH);
     }
 
-    /** Keys of the parties of a barrier, whatever number they wait for. */
+    /** The key prefix of all parties of a barrier, whatever number of parties they wait for. */
     static ByteString everyone(String name) {
         return RecordKey.of(RecordKind.BARRIER_PARTY, name);
     }
@@ -58,9 +58,11 @@ final class BarrierCommands {
     }
 
     /**
-     * Comes in while the barrier is closed and others wait for the same number; again, if this party is in already, so that
-     * this call is the one that speaks for it. Results of {@code then}: party, count; of {@code otherwise}: party record,
-     * open barrier, a party that waits for less, one that waits for more.
+     * Enters the barrier if it is closed and all other parties wait for the same number. If this party has already
+     * entered, its record is rewritten so that this call owns it.
+     *
+     * <p>Results of {@code then}: the put, the count of parties. Results of {@code otherwise}: the party record, the
+     * open record, a party with a lower number, a party with a higher number.
      */
     static Command enter(Party party) {
         String name = party.barrier.name();
@@ -97,10 +99,10 @@ final class BarrierCommands {
     }
 
     /**
-     * Opens the barrier, if all who were counted are still in it as they were then: who has left meanwhile must not be waited
-     * for behind it.
+     * Opens the barrier if the records of all counted parties are unchanged. A party that has left in the meantime must
+     * not be counted.
      *
-     * @param counted keys of the parties, and the revisions of their records
+     * @param counted the keys of the parties, and the revisions of their records
      */
     static Command open(Party party, Map<ByteString, Long> counted) {
         RecordCommand txn = RecordCommand.by(party.caller).whenMissing(LockOps.key(openKey(party.barrier.name())));
@@ -115,7 +117,7 @@ final class BarrierCommands {
     }
 
     /**
-     * Goes out again before the barrier has opened. Results of {@code otherwise}: party record, open barrier.
+     * Withdraws a party before the barrier has opened. Results of {@code otherwise}: the party record, the open record.
      */
     static Command withdraw(Party party, long partyRevision) {
         return RecordCommand.by(party.caller)
@@ -127,7 +129,10 @@ final class BarrierCommands {
                 .build();
     }
 
-    /** Goes out, and closes the barrier behind the last. Results: party, nested, open barrier if it is still open. */
+    /**
+     * Leaves the barrier, and closes it after the last party. Results: the deletion, the nested transaction, the open
+     * record if it still exists.
+     */
     static Command leave(Party party) {
         return RecordCommand.by(party.caller)
                 .then(LockOps.delete(party.key()))

@@ -78,7 +78,7 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
             String number = RecordKey.parts(other.get().getKey(), 2).get(1);
             fail(new StoreException(
                     ErrorCode.LOCK_MISMATCH,
-                    "parties: " + party.parties() + " (expected: " + number + ", for which others wait in barrier \""
+                    "parties: " + party.parties() + " (expected: " + number + ", as requested by the other parties of barrier \""
                             + party.barrier().name() + "\")"));
         } else {
             awaitClosed(result.getRevision());
@@ -122,7 +122,7 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
     private void openIfAllAreIn() {
         Map<ByteString, Long> all = parts.gatherings().read(party.barrier(), this::counted);
         if (!all.isEmpty()) {
-            // If it fails, it is tried again.
+            // After a failure, the next run tries again.
             var unused = open(all);
         }
         later(HELP_NANOS, this::openIfAllAreIn);
@@ -168,9 +168,9 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
                 }),
                 now -> {
                     if (now.party == null) {
-                        fail(lost("its lease has ended, or it has left"));
+                        fail(lost("its lease expired or was revoked, or it left the barrier"));
                     } else if (now.party.modRevision() != partyRevision) {
-                        fail(lost("a later call of the same owner speaks for it"));
+                        fail(lost("a newer call by the same owner has replaced this one"));
                     } else if (now.open) {
                         pass(now.revision);
                     } else {
@@ -216,7 +216,7 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
         int inside = parts.gatherings().read(party.barrier(), state -> state.parties.size());
         return new StoreException(
                 ErrorCode.WAIT_TIMEOUT,
-                "barrier \"" + party.barrier().name() + "\": " + inside + " others inside after " + waitMs
+                "barrier \"" + party.barrier().name() + "\": " + inside + " other parties have entered after " + waitMs
                         + " ms (expected: " + party.parties() + " parties)");
     }
 
@@ -224,6 +224,6 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
         return new StoreException(
                 ErrorCode.LOCK_LOST,
                 "barrier \"" + party.barrier().name() + "\": the party \"" + party.owner() + "\" under lease "
-                        + party.leaseId() + " is lost: " + why);
+                        + party.leaseId() + " was lost: " + why);
     }
 }

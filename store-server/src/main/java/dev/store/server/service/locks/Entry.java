@@ -42,7 +42,7 @@ record Entry(
         try {
             waiter = LockWaiterRecord.parseFrom(stored.value());
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("record of a lock: not readable", e);
+            throw new IllegalStateException("a lock record cannot be parsed", e);
         }
         return new Entry(
                 RecordKey.number(key),

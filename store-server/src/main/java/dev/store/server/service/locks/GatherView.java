@@ -28,10 +28,10 @@ final class GatherView implements RecordView {
     private final Map<LockId, Set<Waiting<?>>> waiting = new HashMap<>();
     private final ViewMemory memory = ViewMemory.part("barriers and latches", 32);
     private long heldBytes;
-    /** Revision of the newest change of a barrier or latch that is shown here; -1 before the first load. */
+    /** The revision of the last applied change to a barrier or latch; -1 before the first load. */
     private long revision = -1;
 
-    /** Someone who waits until a question about the present state has an answer. */
+    /** A call that waits until a function of the state returns a non-null result. */
     private record Waiting<T>(long revision, Function<Gathering, @Nullable T> question, CompletableFuture<T> answered) {
         @Nullable
         Runnable answer(Gathering state) {
@@ -131,13 +131,13 @@ final class GatherView implements RecordView {
         try {
             return BarrierRecord.parseFrom(value);
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("record of a barrier: not readable", e);
+            throw new IllegalStateException("a barrier record cannot be parsed", e);
         }
     }
 
     /**
-     * Completes as soon as a question has an answer other than null, asked of each state from a revision on. Cancel the
-     * future to wait no more. The question must not keep what it is given.
+     * Evaluates a function on each state from a revision on, and completes with its first non-null result. Cancel the
+     * future to stop waiting. The function must not retain the state, which is mutable.
      */
     <T> CompletableFuture<T> await(LockId id, long from, Function<Gathering, @Nullable T> question) {
         CompletableFuture<T> answered = new CompletableFuture<>();
@@ -156,7 +156,7 @@ final class GatherView implements RecordView {
         return answered;
     }
 
-    /** Asks about the present state. */
+    /** Evaluates a function on the current state. */
     <T> T read(LockId id, Function<Gathering, T> question) {
         synchronized (monitor) {
             return question.apply(present(id));

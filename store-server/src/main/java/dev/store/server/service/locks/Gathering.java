@@ -6,13 +6,13 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The state of the barrier and the latch that have one name. */
+/** The state of the barrier and the latch with a given name. */
 final class Gathering {
-    /** Revision of the last change that is shown here. */
+    /** The revision of the last applied change. */
     long revision;
     /** Revision at which the barrier opened; 0 while it is closed. */
     long openSince;
-    /** Parties inside: their keys, and the revisions of their records. */
+    /** The parties that have entered: the revision of each party's record, by key. */
     final Map<ByteString, Long> parties = new HashMap<>();
 
     @Nullable

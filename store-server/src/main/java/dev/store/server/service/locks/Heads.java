@@ -29,13 +29,13 @@ record Heads(Optional<KeyValue> exclusive, Optional<KeyValue> shared, Optional<K
                 LockOps.readFirst(LockQueue.semaphorePrefix(name)));
     }
 
-    /** From the results of {@link #reads}, of which the first stands at a place. */
+    /** Extracts the heads from the results of {@link #reads}, which start at the given index. */
     static Heads of(TxnResult result, int place) {
         return new Heads(
                 LockOps.found(result, place), LockOps.found(result, place + 1), LockOps.found(result, place + 2));
     }
 
-    /** The one that has held the lock longest. */
+    /** The entry that has held the lock longest. */
     Optional<KeyValue> holder() {
         if (exclusive.isPresent() && shared.isPresent()) {
             return token(exclusive.get()) < token(shared.get()) ? exclusive : shared;
@@ -72,7 +72,7 @@ record Heads(Optional<KeyValue> exclusive, Optional<KeyValue> shared, Optional<K
         return new StoreException(
                 ErrorCode.LOCK_NOT_HELD,
                 "token: " + token + " is not in the queue of lock \"" + name
-                        + "\" under this lease and owner (expected: the token of the grant; " + heldBy() + ")",
+                        + "\" for this lease and owner (expected: the token of the grant; " + heldBy() + ")",
                 details(),
                 null);
     }
@@ -86,15 +86,15 @@ record Heads(Optional<KeyValue> exclusive, Optional<KeyValue> shared, Optional<K
     }
 
     private String heldBy() {
-        return holder().map(entry -> "it is held by \"" + owner(entry) + "\" under token " + token(entry))
-                .orElse("nobody holds it");
+        return holder().map(entry -> "it is held by \"" + owner(entry) + "\" with token " + token(entry))
+                .orElse("it has no holder");
     }
 
     private static String owner(KeyValue entry) {
         try {
             return LockWaiterRecord.parseFrom(entry.getValue()).getOwner();
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("record of a lock: not readable", e);
+            throw new IllegalStateException("a lock record cannot be parsed", e);
         }
     }
 }

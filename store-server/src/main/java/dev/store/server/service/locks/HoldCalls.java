@@ -51,7 +51,8 @@ final class HoldCalls {
 
     private CompletableFuture<UnlockResponse> unlock(Caller caller, LockId id, ByteString ownerKey, long token) {
         return reads.queueOf(id, token, ownerKey)
-                // Also if there is no such entry: an earlier attempt of the same operation may have taken it out.
+                // Commit even if there is no such entry, because an earlier attempt of the same operation may have
+                // removed it.
                 .thenCompose(queue -> parts.records()
                         .commit(LockCommands.unlock(caller, id, ownerKey, token, queue.orElse(LockQueue.EXCLUSIVE))))
                 .thenApply(result -> {
@@ -69,7 +70,7 @@ final class HoldCalls {
     private void endOwnLease(Caller caller, TxnResult unlocked) {
         for (KeyValue owner : unlocked.getResults(0).getDelete().getPreviousList()) {
             if (LockOps.owner(owner.getValue()).getOwnLease()) {
-                // Nothing hangs on it any more; if this fails, it ends by itself.
+                // Nothing is attached to the lease any more. If the revocation fails, the lease expires.
                 var unused = LockCall.endLease(parts, caller, owner.getLeaseId());
             }
         }
@@ -107,7 +108,8 @@ final class HoldCalls {
         long token = LockRequests.token(request.getToken());
         LockRequests.value(request.getValue().size());
         return holding(id, token)
-                // Also if it does not hold: an earlier attempt of the same operation may have taken effect before.
+                // Commit even if the entry does not hold the lock, because an earlier attempt of the same operation may
+                // have succeeded.
                 .thenCompose(found -> parts.records().commit(proclaim(caller, id, token, found.orElse(null), request)))
                 .thenApply(result -> ProclaimResponse.newBuilder()
                         .setHeader(parts.headers().at(result.getRevision()))

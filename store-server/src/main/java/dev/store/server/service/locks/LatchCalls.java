@@ -46,7 +46,7 @@ final class LatchCalls {
         return parts.records().commit(txn.build()).thenApply(result -> {
             if (!result.getTxn().getSucceeded()) {
                 throw new StoreException(
-                        ErrorCode.LATCH_EXISTS, "latch \"" + id.name() + "\" exists (expected: a new name)");
+                        ErrorCode.LATCH_EXISTS, "latch \"" + id.name() + "\" already exists (expected: a new name)");
             }
             return CreateLatchResponse.newBuilder()
                     .setHeader(parts.headers().at(result.getRevision()))
@@ -60,7 +60,7 @@ final class LatchCalls {
                 .build();
     }
 
-    /** What a countdown finds. */
+    /** The state of a latch that a countdown has read. */
     private record Seen(long modRevision, Latch latch) {
         static Seen of(KeyRecord found) {
             return new Seen(found.modRevision(), GatherView.parse(found.value()).getLatch());
@@ -111,8 +111,8 @@ final class LatchCalls {
             if (attempt == TRIES) {
                 throw new StoreException(
                         ErrorCode.OVERLOADED,
-                        "latch \"" + id.name() + "\": changed by others " + TRIES
-                                + " times (expected: a quiet moment)");
+                        "latch \"" + id.name() + "\": conflicted with concurrent writes " + TRIES
+                                + " times (expected: less contention; try again)");
             }
             return countDown(caller, id, by, now, attempt + 1);
         });
@@ -144,6 +144,6 @@ final class LatchCalls {
     static StoreException notFound(LockId id) {
         return new StoreException(
                 ErrorCode.LATCH_NOT_FOUND,
-                "latch \"" + id.name() + "\" (expected: one that exists in namespace " + id.namespace() + ")");
+                "latch \"" + id.name() + "\" not found (expected: an existing latch in namespace " + id.namespace() + ")");
     }
 }

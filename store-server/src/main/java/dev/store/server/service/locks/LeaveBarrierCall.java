@@ -9,7 +9,10 @@ import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** One call that leaves a double barrier: goes out at once, then waits until all others are out. */
+/**
+ * One call that leaves a double barrier. The party leaves at once, and the call then waits until all other parties have
+ * left.
+ */
 final class LeaveBarrierCall extends WaitingCall<LeaveBarrierResponse> {
     private final BarrierCommands.Party party;
     private final LockParts parts;
@@ -54,7 +57,7 @@ final class LeaveBarrierCall extends WaitingCall<LeaveBarrierResponse> {
 
     @Override
     CompletableFuture<Optional<LeaveBarrierResponse>> withdraw() {
-        return CompletableFuture.completedFuture(Optional.empty()); // What has left stays out.
+        return CompletableFuture.completedFuture(Optional.empty()); // Leaving cannot be undone.
     }
 
     @Override
@@ -62,7 +65,7 @@ final class LeaveBarrierCall extends WaitingCall<LeaveBarrierResponse> {
         int inside = parts.gatherings().read(party.barrier(), state -> state.parties.size());
         return new StoreException(
                 ErrorCode.WAIT_TIMEOUT,
-                "barrier \"" + party.barrier().name() + "\": " + inside + " parties inside after " + waitMs
+                "barrier \"" + party.barrier().name() + "\": " + inside + " parties have not left after " + waitMs
                         + " ms (expected: none)");
     }
 }

@@ -64,7 +64,7 @@ final class LockCall extends WaitingCall<LockResponse> {
         if (size >= dev.store.api.Limits.LOCK_QUEUE) {
             throw new StoreException(
                     ErrorCode.OVERLOADED,
-                    "lock \"" + ask.lock().name() + "\": " + size + " hold it or wait (expected: fewer than "
+                    "lock \"" + ask.lock().name() + "\": " + size + " holders and waiters (expected: fewer than "
                             + dev.store.api.Limits.LOCK_QUEUE + ")");
         }
         enter();
@@ -103,7 +103,7 @@ final class LockCall extends WaitingCall<LockResponse> {
         if (LockOps.owner(owner.getValue()).getCall() != ask.call()) {
             // This is the stored result of an earlier attempt of the same operation, whose call may be about to
             // withdraw.
-            attach(owner, 1, () -> fail(lost("it was taken out of the queue")));
+            attach(owner, 1, () -> fail(lost("it was removed from the queue")));
             return;
         }
         stand(new Place(LockCommands.token(txn), result.getRevision(), true));
@@ -170,7 +170,7 @@ final class LockCall extends WaitingCall<LockResponse> {
             if (changed == null) {
                 gone.run();
             } else if (attempt == ATTACH_TRIES) {
-                fail(lost("other calls of the same owner ask at the same time"));
+                fail(lost("other calls by the same owner are competing for it"));
             } else {
                 attach(changed, attempt + 1, gone);
             }
@@ -193,7 +193,7 @@ final class LockCall extends WaitingCall<LockResponse> {
         then(turn, outcome -> {
             switch (outcome) {
                 case HOLDS -> check();
-                case GONE -> fail(lost("its lease has ended, or it was taken out of the queue"));
+                case GONE -> fail(lost("its lease expired or was revoked, or it was removed from the queue"));
             }
         });
     }
@@ -232,9 +232,9 @@ final class LockCall extends WaitingCall<LockResponse> {
                                 view -> new Standing(owner(view), holds(view, standing.token), view.revision())),
                 now -> {
                     if (now.owner == null || now.owner.createRevision() != standing.token) {
-                        fail(lost("its lease has ended, or it was taken out of the queue"));
+                        fail(lost("its lease expired or was revoked, or it was removed from the queue"));
                     } else if (now.owner.modRevision() != standing.ownerRevision && !now.isSharedByOwner()) {
-                        fail(lost("a later call of the same owner speaks for it"));
+                        fail(lost("a newer call by the same owner has replaced this one"));
                     } else if (now.holds) {
                         grant(now.revision);
                     } else {
@@ -264,7 +264,7 @@ final class LockCall extends WaitingCall<LockResponse> {
     }
 
     private Place standing() {
-        return java.util.Objects.requireNonNull(place, "no place in the queue");
+        return java.util.Objects.requireNonNull(place, "the call has no queue position");
     }
 
     @Override

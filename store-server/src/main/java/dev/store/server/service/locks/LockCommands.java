@@ -15,7 +15,7 @@ import dev.store.raft.v1.LockWaiterRecord;
 import dev.store.server.core.records.RecordCommand;
 import java.util.Optional;
 
-/** The transactions of locks, each one command. */
+/** Builds the transactions of locks. Each is one command. */
 final class LockCommands {
     /** Up to this many permits, the result of {@link #enter} shows whether one was free. */
     private static final int COUNTED_PERMITS = 64;
@@ -23,9 +23,11 @@ final class LockCommands {
     private LockCommands() {}
 
     /**
-     * Enters the queue, unless the owner stands in it, it is in use as something else, or (to try once) would not serve at
-     * once. Results of {@code then}: owner, entry, owner record, heads that decide; of {@code otherwise}: owner record,
-     * {@link Heads}.
+     * Joins the queue. It fails if the owner is already in the queue, if the name is in use in a conflicting mode, or
+     * if a try-lock would have to wait.
+     *
+     * <p>Results of {@code then}: the put of the owner, the put of the entry, the owner record, the queue heads that
+     * decide the grant. Results of {@code otherwise}: the owner record, {@link Heads}.
      */
     static Command enter(LockAsk ask) {
         String name = ask.lock().name();
@@ -96,12 +98,12 @@ final class LockCommands {
                 .build();
     }
 
-    /** Token of the entry that {@link #enter} made. */
+    /** The fencing token of the entry that {@link #enter} created. */
     static long token(TxnResult entered) {
         return RecordKey.number(entered.getResults(1).getPut().getKey());
     }
 
-    /** Whether the entry that {@link #enter} made was served at once; false if that is not known. */
+    /** Whether the entry that {@link #enter} created was granted immediately; false if that is not known. */
     static boolean served(LockAsk ask, TxnResult entered) {
         long token = token(entered);
         return switch (ask.queue().kind()) {
@@ -113,7 +115,9 @@ final class LockCommands {
         };
     }
 
-    /** Whether an entry may hold although {@link #served} returned false, because not all permits were counted. */
+    /**
+     * Whether an entry may hold a permit although {@link #served} returned false, because not all permits were counted.
+     */
     static boolean mayBeServed(LockAsk ask) {
         return ask.queue().kind() == LockQueue.Kind.SEMAPHORE && ask.queue().permits() > COUNTED_PERMITS;
     }
@@ -145,7 +149,10 @@ final class LockCommands {
                 .build();
     }
 
-    /** Takes an entry out by token. Results of {@code then}: owner, entry; of {@code otherwise}: {@link Heads}. */
+    /**
+     * Removes an entry by its token. Results of {@code then}: the deletions of owner and entry. Results of
+     * {@code otherwise}: {@link Heads}.
+     */
     static Command unlock(Caller caller, LockId lock, ByteString ownerKey, long token, LockQueue queue) {
         RecordCommand txn = RecordCommand.by(caller)
                 .whenCreatedAt(ownerKey, token)
@@ -155,14 +162,14 @@ final class LockCommands {
         return txn.build();
     }
 
-    /** Changes the value of an entry that holds. */
+    /** Changes the value of an entry that holds the lock. */
     static Command proclaim(Caller caller, LockId lock, long token, LockQueue queue, LockWaiterRecord changed) {
         RecordCommand txn = RecordCommand.by(caller).then(LockOps.change(queue.key(lock.name(), token), changed));
         txn.requireLock(lock.name(), token);
         return txn.build();
     }
 
-    /** The keys of everything that stands in the queue of a lock. */
+    /** The key prefix of all entries in the queue of a lock. */
     static ByteString everyone(String name) {
         return RecordKey.of(RecordKind.LOCK_WAITER, name);
     }

@@ -6,7 +6,7 @@ import dev.store.raft.keyspace.LockQueue;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The errors of calls that ask for a lock. */
+/** Builds the errors of lock requests. */
 final class LockErrors {
     private LockErrors() {}
 
@@ -15,8 +15,8 @@ final class LockErrors {
                 ErrorCode.WAIT_TIMEOUT,
                 "lock \"" + ask.lock().name() + "\" was not granted within " + ask.waitMs() + " ms ("
                         + (holder == null
-                                ? "nobody holds it any more"
-                                : "it is held by \"" + holder.owner() + "\" under token " + holder.token())
+                                ? "it no longer has a holder"
+                                : "it is held by \"" + holder.owner() + "\" with token " + holder.token())
                         + ")",
                 holder == null
                         ? Map.of()
@@ -31,30 +31,30 @@ final class LockErrors {
         return new StoreException(
                 ErrorCode.LOCK_LOST,
                 "lock \"" + ask.lock().name() + "\": the entry of owner \"" + ask.owner() + "\" under lease "
-                        + ask.leaseId() + " is lost: " + why);
+                        + ask.leaseId() + " was lost: " + why);
     }
 
     static StoreException noPlace(String name, String owner, long leaseId) {
         return new StoreException(
                 ErrorCode.LOCK_NOT_HELD,
-                "lock \"" + name + "\": owner \"" + owner + "\" has no place in its queue under lease " + leaseId
-                        + " (expected: one)");
+                "lock \"" + name + "\": owner \"" + owner + "\" is not in its queue under lease " + leaseId
+                        + " (expected: an owner that holds or waits for the lock)");
     }
 
     static StoreException mismatch(LockAsk ask, LockQueue present) {
         return new StoreException(
                 ErrorCode.LOCK_MISMATCH,
-                "lock \"" + ask.lock().name() + "\": asked for as " + said(ask.queue()) + " (expected: " + said(present)
-                        + ", as which it is in use)");
+                "lock \"" + ask.lock().name() + "\": requested as " + said(ask.queue()) + " (expected: " + said(present)
+                        + ", which is how it is currently used)");
     }
 
-    /** The owner has a place already that is of another kind than the one that it asks for now. */
+    /** The error for an owner that is already in the queue with a different mode. */
     static StoreException otherPlace(LockAsk ask, LockQueue present) {
         return new StoreException(
                 ErrorCode.LOCK_MISMATCH,
-                "lock \"" + ask.lock().name() + "\": asked for as " + said(ask.queue()) + " by owner \"" + ask.owner()
-                        + "\", who has a place already for " + said(present)
-                        + " (expected: the same, or give that back first)");
+                "lock \"" + ask.lock().name() + "\": requested as " + said(ask.queue()) + " by owner \"" + ask.owner()
+                        + "\", which is already in the queue for " + said(present)
+                        + " (expected: the same mode; or unlock first)");
     }
 
     private static String said(LockQueue queue) {

@@ -3,9 +3,9 @@ package dev.store.server.service.locks;
 import java.util.Comparator;
 
 /**
- * A lock, barrier or latch of a namespace.
+ * Identifies a lock, barrier or latch.
  *
- * @param namespace a valid name, never empty
+ * @param namespace a valid namespace, never empty
  * @param name a valid name
  */
 record LockId(String namespace, String name) implements Comparable<LockId> {

@@ -45,7 +45,10 @@ public final class LockModule implements ServerModule {
         queues.measure(figures);
     }
 
-    /** This member would miss a grant. Queue positions are kept, and clients resume at another member. */
+    /**
+     * Closes the calls, because this member could miss a grant. Queue positions are kept, and clients resume at another
+     * member.
+     */
     @Override
     public void cutOff(StoreException cause) {
         Open callers = open;

@@ -17,7 +17,7 @@ import dev.store.raft.v1.LockOwnerRecord;
 import java.util.List;
 import java.util.Optional;
 
-/** The operations that transactions over the records of locks are made of, and what their results hold. */
+/** Builds transaction operations on lock records, and extracts their results. */
 final class LockOps {
     private LockOps() {}
 
@@ -33,7 +33,7 @@ final class LockOps {
                 .setAppendRevision(true));
     }
 
-    /** A put of a record that exists, which stays on its lease. */
+    /** A put that updates an existing record and keeps its lease. */
     static TxnOp change(ByteString key, MessageLite value) {
         return op(Put.newBuilder().setKey(key).setValue(value.toByteString()).setKeepLease(true));
     }
@@ -78,7 +78,7 @@ final class LockOps {
                 .build();
     }
 
-    /** The first entry that a range of a result found. */
+    /** The first entry that the range operation at an index returned. */
     static Optional<KeyValue> found(TxnResult result, int place) {
         TxnOpResult op = result.getResults(place);
         List<KeyValue> entries = op.getRange().getEntriesList();
@@ -89,7 +89,7 @@ final class LockOps {
         try {
             return LockOwnerRecord.parseFrom(value);
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("record of an owner: not readable", e);
+            throw new IllegalStateException("a lock owner record cannot be parsed", e);
         }
     }
 }

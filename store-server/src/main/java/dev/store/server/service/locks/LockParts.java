@@ -6,15 +6,15 @@ import dev.store.server.core.grpc.LeaseGuard;
 import dev.store.server.core.records.Records;
 
 /**
- * What the calls of this face work with.
+ * The dependencies that all calls of the lock service share.
  *
- * @param records the way to the keyspace
- * @param replica for keepalives
- * @param leases renews a lease for a caller that may do so
- * @param headers makes headers
- * @param queues the queues of locks
- * @param gatherings barriers and latches
- * @param waits calls that wait
+ * @param records reads and writes the keyspace
+ * @param replica renews the leases of waiting calls
+ * @param leases renews a lease after checking the caller's permission
+ * @param headers builds response headers
+ * @param queues the view of lock queues
+ * @param gatherings the view of barriers and latches
+ * @param waits the waiting calls
  */
 record LockParts(
         Records records,

@@ -97,7 +97,7 @@ final class LockReads {
                 .map(KeyRecord::createRevision));
     }
 
-    /** Which queue an entry is in, and what it is; from the view if that knows it, else from the keyspace. */
+    /** Finds the queue of an entry in the view, or else in the keyspace. */
     CompletableFuture<Optional<LockQueue>> queueOf(LockId id, long token, com.google.protobuf.ByteString ownerKey) {
         Entry known = parts.queues().read(id, queue -> queue.get(token));
         if (known != null) {

@@ -11,7 +11,7 @@ import dev.store.raft.keyspace.LockQueue;
 import dev.store.raft.keyspace.Requests;
 import java.security.SecureRandom;
 
-/** Checks requests against the limits; every error names the field, its value and what was expected. */
+/** Validates lock requests. Every error names the field, its value and what was expected. */
 final class LockRequests {
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -56,7 +56,7 @@ final class LockRequests {
         }
     }
 
-    /** What a lock request asks for. */
+    /** Validates a request to acquire a lock. */
     static LockAsk lock(Caller caller, LockRequest request) {
         LockId id = id(caller, request.getName());
         value(request.getValue().size());
@@ -102,9 +102,9 @@ final class LockRequests {
         }
     }
 
-    /** A lease id that is the same whenever the operation is sent again, so that its kept answer fits. */
+    /** Derives the lease id from the operation id, so that a retry uses the same lease as the stored result. */
     private static long leaseOf(OperationId operation) {
-        // The finaliser of SplitMix64: different operations get different ids.
+        // The SplitMix64 finalizer, so that different operations get different ids.
         long z = operation.getClientId() * 0x9E3779B97F4A7C15L + operation.getSequence();
         z = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;
         z = (z ^ (z >>> 27)) * 0x94D049BB133111EBL;

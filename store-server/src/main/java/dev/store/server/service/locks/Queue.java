@@ -7,14 +7,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of one lock in the order of their tokens. Those that hold are the first ones, without a gap: what follows
- * the last that holds waits.
+ * The entries of one lock, ordered by fencing token. The holders are a prefix of the queue, and all later entries wait.
  *
- * <p>Kept step by step: a change costs as many steps as it lets entries hold.
+ * <p>The holders are updated incrementally: a change costs one step for each entry that it grants.
  */
 final class Queue {
     private final TreeMap<Long, Entry> entries = new TreeMap<>();
-    /** Entries up to this token hold. */
+    /** Entries with a token up to this one hold the lock. */
     private long heldUpTo;
 
     private int holders;
@@ -35,7 +34,7 @@ final class Queue {
         serve();
     }
 
-    /** About what it needs of the heap; an empty one nothing. */
+    /** The estimated heap size; 0 if empty. */
     long sizeBytes() {
         return isEmpty() ? 0 : 250 + sizeBytes;
     }
@@ -61,7 +60,7 @@ final class Queue {
         }
     }
 
-    /** Whether the next one may hold beside those who do. */
+    /** Whether the next entry can be granted alongside the current holders. */
     boolean fits(Entry next) {
         return switch (next.queue().kind()) {
             case EXCLUSIVE -> holders == 0;
@@ -80,12 +79,12 @@ final class Queue {
         return token <= heldUpTo && entries.containsKey(token);
     }
 
-    /** Entries with a token up to this one hold. */
+    /** Entries with a token up to this one hold the lock. */
     long heldUpTo() {
         return heldUpTo;
     }
 
-    /** The one that has held longest; null if there is none. */
+    /** The entry that has held the lock longest; null if there is none. */
     @Nullable
     Entry first() {
         return entries.isEmpty() ? null : entries.firstEntry().getValue();
@@ -108,7 +107,7 @@ final class Queue {
         return first(entries.headMap(heldUpTo, true), limit);
     }
 
-    /** The first of those who wait. */
+    /** The first waiters. */
     List<Entry> waiters(int limit) {
         return first(entries.tailMap(heldUpTo, false), limit);
     }
@@ -117,7 +116,7 @@ final class Queue {
         return new ArrayList<>(part.values().stream().limit(limit).toList());
     }
 
-    /** Permits of the semaphore; 0 if it is none. */
+    /** The number of permits; 0 if the lock is not a semaphore. */
     int permits() {
         Entry first = first();
         return (first == null || first.queue().kind() != dev.store.raft.keyspace.LockQueue.Kind.SEMAPHORE)

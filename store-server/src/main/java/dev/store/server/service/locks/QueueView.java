@@ -28,21 +28,21 @@ import org.jspecify.annotations.Nullable;
  * <p>The view may be stale, so a woken call must confirm in the keyspace that its entry still holds the lock.
  */
 final class QueueView implements RecordView {
-    /** What became of an entry that is waited for. */
+    /** The outcome of waiting for an entry. */
     enum Turn {
-        /** It holds. */
+        /** The entry holds the lock. */
         HOLDS,
-        /** It is not there (any more). */
+        /** The entry does not exist. */
         GONE
     }
 
-    /** Follows the one that has held a lock longest. */
+    /** Receives changes of a lock's longest holder. */
     interface Observer {
         /** Called in order; must not block. */
         void onHolder(long revision, @Nullable Entry holder);
     }
 
-    /** Someone who waits for the turn of an entry. */
+    /** A call that waits for an entry to be granted. */
     private record Waiting(LockId lock, long token, CompletableFuture<Turn> turn) {}
 
     private final Object monitor = new Object();
@@ -54,10 +54,10 @@ final class QueueView implements RecordView {
     private final ViewMemory memory = ViewMemory.part("places at locks", 16);
     private long heldBytes;
     private long holders;
-    /** Those who hold, and those who wait. */
+    /** The total number of holders and waiters. */
     private long places;
 
-    /** Revision of the newest change of a lock that is shown here; -1 before the first load. */
+    /** The revision of the last applied change to a lock; -1 before the first load. */
     private long revision = -1;
 
     @Override
@@ -70,7 +70,7 @@ final class QueueView implements RecordView {
         return memory;
     }
 
-    /** Only a new place does: what is put again is a few bytes of a holder. */
+    /** Only a new entry needs memory. Rewriting an entry changes just the holder's small value. */
     @Override
     public boolean needsMemory(String namespace, RecordKind kind, Put put) {
         return put.getAppendRevision();
@@ -86,7 +86,7 @@ final class QueueView implements RecordView {
         LockId id = id(namespace, key);
         Queue shown = queues.get(id);
         Entry known = shown == null ? null : shown.get(RecordKey.number(key));
-        // What has not changed is taken over, so that a load does not need all of the memory twice.
+        // Reuse unchanged entries, so that a reload does not need twice the memory.
         loading.computeIfAbsent(id, absent -> new Queue())
                 .load(known != null && known.revision() == present.modRevision() ? known : Entry.of(key, present));
     }
@@ -146,7 +146,7 @@ final class QueueView implements RecordView {
         return new LockId(namespace, RecordKey.parts(key, 1).get(0));
     }
 
-    /** Completes when the entry holds or is gone. Cancel the future to wait no more. */
+    /** Completes when the entry is granted or removed. Cancel the future to stop waiting. */
     CompletableFuture<Turn> await(LockId id, long token) {
         CompletableFuture<Turn> turn = new CompletableFuture<>();
         Waiting waiter = new Waiting(id, token, turn);
@@ -179,14 +179,14 @@ final class QueueView implements RecordView {
         }
     }
 
-    /** Takes out those whose entries hold or are gone. */
+    /** Removes the waiters whose entries were granted or removed, and adds their wake-ups to the list. */
     private void wake(LockId id, List<Runnable> woken) {
         TreeMap<Long, List<Waiting>> ofLock = waiting.get(id);
         if (ofLock == null) {
             return;
         }
         Queue queue = queues.get(id);
-        // Entries made later than what is shown here are not gone: they have not come yet.
+        // Skip entries that are newer than the view. They are missing only because they have not been applied yet.
         NavigableMap<Long, List<Waiting>> known = ofLock.headMap(revision, true);
         for (var each = known.entrySet().iterator(); each.hasNext(); ) {
             Map.Entry<Long, List<Waiting>> ofEntry = each.next();
@@ -206,7 +206,7 @@ final class QueueView implements RecordView {
         }
     }
 
-    /** Tells the observer the present state at once, then each change. */
+    /** Sends the current holder to the observer at once, and then each change. */
     void observe(LockId id, Observer observer) {
         synchronized (monitor) {
             observers.computeIfAbsent(id, absent -> new HashSet<>()).add(observer);
@@ -244,16 +244,16 @@ final class QueueView implements RecordView {
         }
     }
 
-    /** How many hold locks and wait for them, on all members together. */
+    /** Reports the number of locks, holders and waiters in the whole cluster. */
     void measure(Figures figures) {
         synchronized (monitor) {
-            figures.gauge("store_locks", "Locks that somebody holds or waits for.", queues.size())
-                    .gauge("store_lock_holders", "Places at locks that hold.", holders)
-                    .gauge("store_lock_waiters", "Places at locks that wait.", places - holders);
+            figures.gauge("store_locks", "Number of locks that have a holder or a waiter.", queues.size())
+                    .gauge("store_lock_holders", "Number of lock holders in the cluster.", holders)
+                    .gauge("store_lock_waiters", "Number of lock waiters in the cluster.", places - holders);
         }
     }
 
-    /** Reads something of a queue; of an empty one if the lock is not in use. */
+    /** Evaluates a function on the queue of a lock, which is empty if the lock is not in use. */
     <T> T read(LockId id, Function<Queue, T> read) {
         synchronized (monitor) {
             Queue queue = queues.get(id);
@@ -261,7 +261,10 @@ final class QueueView implements RecordView {
         }
     }
 
-    /** Reads something of the locks of a namespace whose names follow one and start with a prefix, in their order. */
+    /**
+     * Evaluates a function on the locks of a namespace whose names follow {@code after} and start with a prefix, in
+     * name order.
+     */
     <T> List<T> list(LockId after, String prefix, int limit, java.util.function.BiFunction<LockId, Queue, T> read) {
         synchronized (monitor) {
             List<T> found = new ArrayList<>();

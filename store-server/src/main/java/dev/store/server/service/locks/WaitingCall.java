@@ -71,7 +71,7 @@ abstract class WaitingCall<R> {
         }
     }
 
-    /** Runs something later, unless the call has ended by then. */
+    /** Runs an action after a delay, unless the call has completed by then. */
     final void later(long delayNanos, Runnable action) {
         try {
             var unused = waits.after(delayNanos, () -> {

@@ -19,7 +19,7 @@ final class Waits {
         this.timer = timer;
     }
 
-    /** Takes in a call, or refuses it. */
+    /** Registers a call. Fails if there are too many, or if the member is stopping. */
     void admit(WaitingCall<?> call) {
         if (stopped) {
             throw stopping();
@@ -27,7 +27,7 @@ final class Waits {
         if (underWay.size() >= Limits.LOCK_WAITS_PER_MEMBER) {
             throw new StoreException(
                     ErrorCode.OVERLOADED,
-                    "calls waiting: " + Limits.LOCK_WAITS_PER_MEMBER + " (expected: fewer on one member)");
+                    "waiting calls: " + Limits.LOCK_WAITS_PER_MEMBER + " (expected: fewer on one member)");
         }
         underWay.add(call);
         if (stopped) {
@@ -39,23 +39,26 @@ final class Waits {
         underWay.remove(call);
     }
 
-    /** Runs something once after a time. */
+    /** Schedules an action after a delay. */
     Future<?> after(long delayNanos, Runnable action) {
         return timer.schedule(action, Math.max(0, delayNanos), TimeUnit.NANOSECONDS);
     }
 
-    /** Ends all calls with NOT_READY, and leaves their entries where they are: asked again, another member finds them. */
+    /**
+     * Fails all current and future calls with {@code NOT_READY}. Their entries are kept, so a retry at another member
+     * finds them.
+     */
     void stop() {
         stopped = true;
         endAll(stopping());
     }
 
-    /** Ends all calls of this moment, and leaves their entries where they are. */
+    /** Fails all current calls, and keeps their entries. */
     void endAll(StoreException cause) {
         underWay.forEach(call -> call.fail(cause));
     }
 
     static StoreException stopping() {
-        return new StoreException(ErrorCode.NOT_READY, "the member is stopping; ask another one, the place is kept");
+        return new StoreException(ErrorCode.NOT_READY, "the member is stopping; retry at another member, the queue position is kept");
     }
 }

@@ -28,10 +28,10 @@ final class Destinations {
     private static final int SHOWN = 100;
 
     /**
-     * What a caller may see of a service.
+     * A service as the caller may see it.
      *
      * @param service null if it is not registered
-     * @param hidden whether he may not see whether it is
+     * @param hidden whether the caller lacks permission to read it
      */
     record Seen(@Nullable KnownService service, boolean hidden) {
         static final Seen HIDDEN = new Seen(null, true);
@@ -48,7 +48,9 @@ final class Destinations {
     private final String zone;
     private final Function<String, Seen> services;
 
-    /** @param zone of the caller; empty if it is not known */
+    /**
+     * @param zone the caller's zone; empty if it is not known
+     */
     Destinations(ResolvedPolicy resolved, TrafficPolicy policy, String zone, Function<String, Seen> services) {
         this.resolved = resolved;
         this.policy = policy;
@@ -60,7 +62,7 @@ final class Destinations {
         return subset.isEmpty() ? service : service.isEmpty() ? "subset " + subset : service + " subset " + subset;
     }
 
-    /** Where a target of a {@link FlatRoute} leads, with notes on what is odd about that. */
+    /** Resolves a target of a {@link FlatRoute} to instances, and adds notes about anything unusual. */
     TrafficDestination of(TrafficTarget target, Set<String> notes) {
         String name = target.getService();
         String subset = FlatRoute.subsetName(target.getSubset());
@@ -72,7 +74,7 @@ final class Destinations {
         Seen seen = services.apply(name);
         KnownService service = seen.service();
         if (seen.hidden()) {
-            notes.add("the instances of " + name + " are not shown: that takes the right to read the service");
+            notes.add("the instances of " + name + " are not shown, because that needs read permission on the service");
             return destination.build();
         }
         if (service == null || service.instances().isEmpty()) {
@@ -84,7 +86,7 @@ final class Destinations {
             notes.add("no instance of " + name(name, subset) + " gets calls" + (weight > 0 ? FAIL : ""));
         }
         if (service.isProtected()) {
-            notes.add("too many instances of " + name + " are ill: all of them get calls until some are well again");
+            notes.add("too many instances of " + name + " are unhealthy: all of them get calls until enough have recovered");
         }
         serving.stream()
                 .map(InstanceState::getInstance)
@@ -98,7 +100,7 @@ final class Destinations {
             notes.add(name(name, subset) + " has " + near.size() + " instances, of which " + SHOWN + " are shown");
         }
         if (near.size() < serving.size()) {
-            notes.add("of " + name(name, subset) + " only the " + near.size() + " of " + serving.size()
+            notes.add("for " + name(name, subset) + ", only the " + near.size() + " of " + serving.size()
                     + " instances in zone " + near.get(0).getInstance().getZone() + " get calls");
         }
         return destination.build();
@@ -139,7 +141,7 @@ final class Destinations {
         return instance.getNode() + "/" + instance.getId() + " at " + address + port;
     }
 
-    /** Notes on all targets of the policy, whatever calls they are for. */
+    /** Adds notes on all targets of the policy, regardless of which calls they match. */
     void notesOfAll(Set<String> notes) {
         Set<String> explicit = IntStream.range(0, policy.getRoutesCount())
                 .filter(i -> policy.getRoutes(i).getTargetsCount() > 0)

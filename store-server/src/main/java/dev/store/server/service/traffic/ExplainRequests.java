@@ -16,7 +16,7 @@ final class ExplainRequests {
     static void check(TrafficExplainRequest request) {
         String path = request.getPath();
         if (!path.isEmpty() && !path.startsWith("/")) {
-            throw invalid("path", path, "/ first, as in /pay?id=7 or /shop.Payments/Pay");
+            throw invalid("path", path, "a path that starts with /, such as /pay?id=7 or /shop.Payments/Pay");
         }
         text("path", path);
         text("host", request.getHost());

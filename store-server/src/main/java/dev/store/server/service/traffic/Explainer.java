@@ -55,7 +55,7 @@ final class Explainer {
         this.gate = gate;
     }
 
-    /** The call of a request. */
+    /** The call that an explain request describes. */
     private record Asked(TrafficExplainRequest request) implements TrafficCall {
         @Override
         public String path() {
@@ -87,7 +87,7 @@ final class Explainer {
         }
     }
 
-    /** Tells which services a caller may read. */
+    /** Returns a predicate for the services that a caller may read. */
     Predicate<String> readableServices(Caller caller, String method) {
         ReadFilter filter = gate.filter(caller, method);
         return service ->
@@ -130,7 +130,7 @@ final class Explainer {
         if (policy.getService().equals(reached)) {
             answer.setProxyService(reached);
         } else if (reached == null) {
-            notes.add("proxies answer 404: no policy lists the host " + call.authority() + " for this path");
+            notes.add("proxies respond with 404: no policy lists the host " + call.authority() + " for this path");
         } else {
             answer.setProxyService(isReadable.test(reached) ? reached : "");
             notes.add("proxies route this host and path to "
@@ -164,7 +164,7 @@ final class Explainer {
         answer.setRules(rules);
         notesOf(route, notes);
         if (rules.hasRateLimit() || rules.hasFault()) {
-            notes.add("rateLimit and fault: not by the Java client");
+            notes.add("rateLimit and fault: not applied by the Java client");
         }
     }
 
@@ -197,8 +197,8 @@ final class Explainer {
                 policies.policyFor(Instance.calling(request.getCaller(), ""), caller.namespace(), request.getService());
         GrayPolicy gray = policies.grays(caller.namespace()).get(request.getService());
         if (gray != null) {
-            notes.add("version " + gray.version().getVersion() + " is in a gray release, which "
-                    + (gray.version().equals(version) ? "chooses" : "does not choose") + " this caller");
+            notes.add("version " + gray.version().getVersion() + " is in a canary release, which "
+                    + (gray.version().equals(version) ? "selects" : "does not select") + " this caller");
         }
         if (version == null) {
             notes.add(request.getService() + " has no traffic policy");
@@ -214,23 +214,24 @@ final class Explainer {
                 ? policy.getService()
                 : String.join(" or ", policy.getTls().getNamesList());
         return (all
-                        ? "tls mutual: callers show certificates, and instances"
-                        : "tls permissive: callers with a certificate use TLS once all instances offer it, which show")
-                + " one for " + names + ": not by the Java client";
+                        ? "tls mutual: callers present certificates, and instances present"
+                        : "tls permissive: callers with a certificate use TLS once all instances offer it,"
+                                + " and instances present")
+                + " a certificate for " + names + "; not applied by the Java client";
     }
 
     /** Adds notes on the features that only proxies apply. */
     private static void notesOf(FlatRoute flat, Set<String> notes) {
         TrafficRoute route = flat.action();
         if (route.hasRedirect()) {
-            notes.add("the caller is redirected: only by proxies");
+            notes.add("the caller is redirected: applied only by proxies");
         }
         if (route.hasMirror()) {
             notes.add("a copy goes to "
                     + Destinations.name(
                             route.getMirror().getService(),
                             FlatRoute.subsetName(route.getMirror().getSubset()))
-                    + ": only by proxies");
+                    + ": applied only by proxies");
         }
         boolean rewrites = !route.hasRedirect()
                 && (!flat.change().isNone() || !route.getRewrite().getHost().isEmpty());
@@ -241,7 +242,7 @@ final class Explainer {
                 .filter(name -> !name.isEmpty())
                 .collect(Collectors.joining(", "));
         if (!changes.isEmpty()) {
-            notes.add(changes + ": only by proxies");
+            notes.add(changes + ": applied only by proxies");
         }
     }
 }

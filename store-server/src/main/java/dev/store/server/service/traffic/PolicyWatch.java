@@ -21,16 +21,19 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One watch of policies. It remembers only which version of each it has sent, so a slow caller gets the newest and no queue. */
+/**
+ * One watch of traffic policies. It remembers only the last version that it sent of each policy, so a slow subscriber
+ * gets the newest version and needs no queue.
+ */
 final class PolicyWatch extends AnswerStream<TrafficWatchResponse> {
     private static final int MESSAGE_BYTES = 256 * 1024;
     private static final int MESSAGES_PER_TURN = 16;
 
     /**
-     * What is watched.
+     * The scope of a watch.
      *
-     * @param services empty means all
-     * @param caller for gray releases
+     * @param services the watched services; empty means all
+     * @param caller the instance that canary rules are matched against
      * @param isReadable whether the caller may read a service, and with it the routes of that service
      */
     record Wanted(String namespace, Set<String> services, Instance caller, Predicate<String> isReadable) {}
@@ -45,11 +48,13 @@ final class PolicyWatch extends AnswerStream<TrafficWatchResponse> {
     private volatile boolean allChanged = true;
     private volatile boolean started;
 
-    // Only touched by the pump.
+    // Accessed only by the stream's send loop.
     private final Map<String, Sent> sent = new HashMap<>();
     private boolean inStep;
 
-    /** @param reached header with the revision that the policies show */
+    /**
+     * @param reached supplies a header with the revision that the view has reached
+     */
     PolicyWatch(
             ServerCallStreamObserver<TrafficWatchResponse> call,
             Executor executor,
@@ -100,7 +105,7 @@ final class PolicyWatch extends AnswerStream<TrafficWatchResponse> {
     }
 
     private @Nullable TrafficWatchResponse next() {
-        // Before the policies, so that they show at least this revision.
+        // Read the revision before the policies, so that they show at least this revision.
         TrafficWatchResponse.Builder message = TrafficWatchResponse.newBuilder().setHeader(reached.get());
         if (allChanged) {
             allChanged = false;
@@ -117,7 +122,7 @@ final class PolicyWatch extends AnswerStream<TrafficWatchResponse> {
         Iterator<String> names = changed.iterator();
         while (bytes < MESSAGE_BYTES && names.hasNext()) {
             String service = names.next();
-            // Before looking, so that what changes afterwards is noted again.
+            // Remove the name before reading the policy, so that a later change adds it again.
             names.remove();
             TrafficVersion news = news(service);
             if (news != null) {
@@ -132,7 +137,7 @@ final class PolicyWatch extends AnswerStream<TrafficWatchResponse> {
         return message.getPoliciesCount() > 0 || message.getInStep() ? message.build() : null;
     }
 
-    /** What the caller does not know yet of a service; null if there is nothing. */
+    /** The update to send for a service; null if the subscriber is up to date. */
     private @Nullable TrafficVersion news(String service) {
         TrafficVersion now = policies.policyFor(wanted.caller(), wanted.namespace(), service);
         Sent before = sent.get(service);

@@ -20,12 +20,12 @@ public final class TrafficModule implements ServerModule {
     private final PolicyWatches watches;
 
     /**
-     * Makes the face.
+     * Creates the module.
      *
-     * @param rule reads policies
-     * @param policies all of them, which others may ask too
-     * @param services where calls can go
-     * @param executor runs the turns of watches
+     * @param rule parses policies
+     * @param policies the view of all policies, which other modules share
+     * @param services the known services
+     * @param executor runs the send loops of watches
      */
     public TrafficModule(PolicyRule rule, PolicyView policies, KnownServices services, Executor executor) {
         this.rule = rule;
@@ -50,8 +50,8 @@ public final class TrafficModule implements ServerModule {
 
     @Override
     public void measure(Figures figures) {
-        figures.gauge("store_traffic_policies", "Services with a traffic policy.", policies.count())
-                .gauge("store_traffic_watches", "Watches of traffic policies that are open.", watches.count());
+        figures.gauge("store_traffic_policies", "Number of services with a traffic policy.", policies.count())
+                .gauge("store_traffic_watches", "Number of open traffic policy watches.", watches.count());
     }
 
     @Override

@@ -27,7 +27,7 @@ import dev.store.server.core.traffic.TrafficPolicies;
 import io.grpc.ServerServiceDefinition;
 import java.util.concurrent.CompletableFuture;
 
-/** The calls of {@code store.v1.Traffic}. */
+/** The {@code store.v1.Traffic} service: gets, watches and explains traffic policies. */
 final class TrafficService {
     private static final AccessKind KIND = AccessKind.ACCESS_KIND_CONFIGURATION;
 
@@ -62,7 +62,7 @@ final class TrafficService {
         this.watches = watches;
     }
 
-    /** The entry of a service as rights name it; all of them for the empty name. */
+    /** The name of a service's policy entry for permission checks. An empty service means all policies. */
     private static NameSpan entry(String service) {
         String name = PolicyRule.GROUP + "/" + service;
         return service.isEmpty()
@@ -119,7 +119,7 @@ final class TrafficService {
                     throw new StoreException(
                             ErrorCode.RESULT_TOO_LARGE,
                             "traffic policies: more than " + Limits.RESULT_BYTES
-                                    + " bytes (expected: ask for one service, or watch)");
+                                    + " bytes (expected: fewer; get one service at a time, or use a watch)");
                 }
                 response.addPolicies(policy);
             }
