@@ -123,11 +123,11 @@ enum SeededBug {
             FaultGroup.NONE,
             server(
                     "service/locks/LockCall",
-                    "case GONE -> fail(lost(\"its lease has ended, or it was taken out of the queue\"));",
+                    "case GONE -> fail(lost(\"its lease expired or was revoked, or it was removed from the queue\"));",
                     "case GONE -> check();"),
             server(
                     "service/locks/LockCall",
-                    "if (now.owner == null || now.owner.createRevision() != standing.token) {\n                        fail(lost(\"its lease has ended, or it was taken out of the queue\"));",
+                    "if (now.owner == null || now.owner.createRevision() != standing.token) {\n                        fail(lost(\"its lease expired or was revoked, or it was removed from the queue\"));",
                     "if (now.owner == null || now.owner.createRevision() != standing.token) {\n                        grant(now.revision);")),
     /** The token that a write must show is not looked at. */
     UNGUARDED_WRITE(

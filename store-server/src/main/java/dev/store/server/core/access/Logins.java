@@ -163,6 +163,6 @@ public final class Logins {
 
     private static StoreException wrong() {
         return new StoreException(
-                ErrorCode.UNAUTHENTICATED, "wrong user or password (expected: an existing user that has a password, and that password)");
+                ErrorCode.UNAUTHENTICATED, "user or password: wrong (expected: an existing user and its password)");
     }
 }

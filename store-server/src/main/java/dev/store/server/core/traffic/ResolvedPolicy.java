@@ -162,7 +162,7 @@ public final class ResolvedPolicy {
             return List.of();
         }
         if (chain.size() > Limits.TRAFFIC_MERGED_DEPTH || steps >= MAX_STEPS) {
-            notes.add("the policy of " + service + " is ignored, because the chain of policies that leads to it is too long");
+            notes.add("the policy of " + service + " is ignored, because too many policies precede it in the chain");
             return List.of();
         }
         used.put(service, other);

@@ -67,7 +67,7 @@ class LoginEvictionTest {
         }
     }
 
-    /** Its id and its time of creation are its position. */
+    /** Adds a login whose id and creation time are its index. */
     private void add(String origin, long expiresAtMs) {
         int id = logins.size();
         AccessLoginRecord login = AccessLoginRecord.newBuilder()

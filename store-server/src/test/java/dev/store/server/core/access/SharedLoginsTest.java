@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The sharing and renewal of the logins of etcd's clients, on a real keyspace and with a clock that the test sets. */
+/** Tests the sharing and renewal of the logins of etcd's clients, on a real keyspace and with a manual clock. */
 class SharedLoginsTest extends OneNode {
     private static final String PASSWORD = "correct horse";
     private static final String HASH = PasswordHash.of(PASSWORD).text();

@@ -45,7 +45,7 @@ class GrayRuleTest {
 
     @Test
     void theHashStaysAsItIs() {
-        // A later version of the program must choose the same instances. Computed by another implementation.
+        // Later releases must select the same instances. The values come from an independent implementation.
         assertThat(GrayRule.bucket("")).isEqualTo(42);
         assertThat(GrayRule.bucket("default/g/n/a")).isEqualTo(91);
         assertThat(GrayRule.bucket("default/g/n/instance-1")).isEqualTo(25);

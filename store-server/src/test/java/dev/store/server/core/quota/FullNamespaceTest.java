@@ -61,7 +61,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What still passes in a namespace that has used up its quota, and what is counted. */
+/** Tests which writes succeed in a namespace that has used up its quota, and what counts against it. */
 class FullNamespaceTest extends OneNode {
     private static final ConfigKey ENTRY =
             ConfigKey.newBuilder().setGroup("g").setName("big.txt").build();
@@ -212,7 +212,7 @@ class FullNamespaceTest extends OneNode {
                         txn(touch);
                     }
                 })
-                .hasMessageContaining("changes a second");
+                .hasMessageContaining("writes per second");
     }
 
     @Test

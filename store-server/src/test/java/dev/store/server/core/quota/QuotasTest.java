@@ -33,7 +33,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Namespaces are held to their limits, and others notice nothing. */
+/** Tests that quotas are enforced, and that they do not affect other namespaces. */
 class QuotasTest extends OneNode {
     private static final String OTHER = "other";
 
@@ -146,12 +146,12 @@ class QuotasTest extends OneNode {
                 .orElse(null);
     }
 
-    /** What is there is counted in the background. */
+    /** Waits for a rejection, because existing usage is counted in the background. */
     private void awaitRefusal(String key) {
         TestCluster.await("the namespace is counted", () -> {
             StoreException refused = refusal(() -> put(key, 2_000));
             if (refused == null) {
-                // Not yet: as it was.
+                // Not counted yet, so restore the previous value.
                 put(key, 1_000);
                 delete("more");
             }
@@ -183,7 +183,9 @@ class QuotasTest extends OneNode {
                 .getRevision();
     }
 
-    /** @param prefix of the keys */
+    /**
+     * @param prefix the prefix of the keys to delete
+     */
     private void delete(String prefix) {
         var unused = node().kv()
                 .delete(DeleteRequest.newBuilder()
@@ -229,12 +231,12 @@ class QuotasTest extends OneNode {
 
             @Override
             public void onError(Throwable failure) {
-                // The stream ends with the node.
+                // The stream closes when the node stops.
             }
 
             @Override
             public void onCompleted() {
-                // As asked.
+                // The test closed the stream.
             }
         };
     }

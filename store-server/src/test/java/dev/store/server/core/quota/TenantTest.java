@@ -24,7 +24,7 @@ class TenantTest {
         tenant.counted(new Size(1, 11), 5);
         assertThat(tenant.size()).isEqualTo(new Size(2, 11 + 21));
 
-        // Readers had seen it before this was told.
+        // The count included this change before the listener received it.
         change(5, null, record(10));
         assertThat(tenant.size()).isEqualTo(new Size(2, 32));
         change(7, record(20), null);

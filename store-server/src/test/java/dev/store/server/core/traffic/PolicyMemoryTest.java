@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Policies have a share of the heap by an estimate, which must be near what they take. */
+/** Tests that the memory estimate of traffic policies is close to their real heap usage. */
 @Tag("full")
 class PolicyMemoryTest {
     private static final int POLICIES = 1_500;

@@ -14,7 +14,10 @@ class ProxyRegexFuzzTest {
             "/a/([]a-z[:digit:]\\]]{1,64}|\\p{Greek}\\x{41}){2,}", "^/a/b?(?i)\\Q(|\\E{3}[^\\pL]*?$", "/a/(?:b|c)+");
     private static final List<String> PATHS = List.of("/", "/a", "/a/", "/a/b", "/a/bc", "/b", "/a/b(|||");
 
-    /** The scanner ends on any text, and a path that an expression matches starts with the literal prefix that was found. */
+    /**
+     * The scanner terminates on any input, and a path that an expression matches starts with the literal prefix that
+     * was found.
+     */
     @Test
     void theLiteralPrefixOfAnExpressionExcludesNoMatch() {
         Fuzz.damage(SAMPLES, text -> {

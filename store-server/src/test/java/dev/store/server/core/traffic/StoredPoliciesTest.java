@@ -16,7 +16,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Routing by combinations of policies that publication cannot rule out, or did not rule out in older versions. */
+/**
+ * Tests routing with combinations of policies that publication cannot rule out, or did not rule out in older versions.
+ */
 class StoredPoliciesTest {
     private static TrafficPolicy policy(String service, String routes) {
         TrafficPolicy.Builder policy = TrafficPolicy.newBuilder().setService(service);

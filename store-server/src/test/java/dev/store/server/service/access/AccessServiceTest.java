@@ -35,7 +35,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Users, roles, tokens and logins over the wire. */
+/** Tests users, roles, tokens and logins over gRPC. */
 class AccessServiceTest extends OneGuardedNode {
     @Test
     void aUserLogsInAndDoesWhatItsRoleSays() {

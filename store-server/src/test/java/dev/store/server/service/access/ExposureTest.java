@@ -22,7 +22,7 @@ class ExposureTest {
         assertThat(exposure("0.0.0.0:7400", AccessMode.ACCESS_MODE_OBSERVE).problems())
                 .satisfiesExactly(
                         open -> assertThat(open)
-                                .startsWith("OPEN: whoever reaches 0.0.0.0:7400")
+                                .startsWith("OPEN: any client that can reach 0.0.0.0:7400")
                                 .contains("store access mode enforce"),
                         plain -> assertThat(plain).startsWith("NOT ENCRYPTED").contains("tls.mode"));
         assertThat(exposure("0.0.0.0:7400", AccessMode.ACCESS_MODE_ENFORCE).problems())

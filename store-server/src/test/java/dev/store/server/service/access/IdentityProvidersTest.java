@@ -35,7 +35,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One node that enforces access control, has no stored administrator, and trusts mocks of four identity providers. */
+/**
+ * Tests external identity providers on one node that enforces access control, has no stored administrator, and trusts
+ * mocks of four providers.
+ */
 @Timeout(60)
 class IdentityProvidersTest {
     private static final String WEB = "spiffe://example.org/ns/shop/sa/web";

@@ -107,7 +107,7 @@ class IssuerTokensTest {
         assertThat(tokens.verify(token(key, claims -> claims.notBeforeTime(in(20)))))
                 .isNotNull();
         assertRefused(tokens, token(key, claims -> claims.subject("mallory")), "\"mallory\"");
-        assertRefused(tokens, "ey.nonsense", "cannot be read");
+        assertRefused(tokens, "ey.nonsense", "cannot be parsed");
     }
 
     @Test
@@ -167,7 +167,7 @@ class IssuerTokensTest {
 
         Files.writeString(file, new JWKSet(other).toString());
         nanos.addAndGet(Duration.ofSeconds(11).toNanos());
-        assertThatThrownBy(() -> tokens.verify(token(other, claims -> {}))).hasMessageContaining("being read again");
+        assertThatThrownBy(() -> tokens.verify(token(other, claims -> {}))).hasMessageContaining("being reloaded");
 
         assertRefused(tokens, token, "no matching key");
     }

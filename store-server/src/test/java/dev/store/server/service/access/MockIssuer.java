@@ -46,7 +46,7 @@ final class MockIssuer implements AutoCloseable {
         return "https://127.0.0.1:" + server.getAddress().getPort();
     }
 
-    /** Answers 401 to every request without this bearer token, as the Kubernetes API server does. */
+    /** Responds with 401 to every request without this bearer token, as the Kubernetes API server does. */
     void requireToken(String token) {
         requiredToken = token;
     }

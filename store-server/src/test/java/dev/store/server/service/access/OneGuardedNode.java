@@ -31,7 +31,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 
-/** One node on which rights are enforced, with an administrator. */
+/** A base class for tests on one node that enforces access control and has an administrator. */
 abstract class OneGuardedNode extends OneNode {
     static final String PASSWORD = "correct horse";
 
@@ -41,7 +41,7 @@ abstract class OneGuardedNode extends OneNode {
     void secure() {
         if (administrator == null || !node().server().replica().access().users().containsKey("root")) {
             AccessGrpc.AccessBlockingStub open = AccessGrpc.newBlockingStub(node().channel());
-            // The members' rules are known a moment after the start.
+            // The feature level is known only a moment after the start.
             TestCluster.awaitServed("the first user", () -> open.changeUser(user("root", "administrator")));
             String token = login("root");
             open.setAccessMode(SetAccessModeRequest.newBuilder()

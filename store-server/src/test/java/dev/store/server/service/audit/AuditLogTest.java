@@ -113,7 +113,7 @@ class AuditLogTest {
         log.write(List.of(line(), line()));
 
         assertThat(log.problem())
-                .hasValueSatisfying(problem -> assertThat(problem).contains("2 lines are lost"));
+                .hasValueSatisfying(problem -> assertThat(problem).contains("2 lines were lost"));
 
         Files.delete(file);
         log.write(List.of(line()));
@@ -131,7 +131,7 @@ class AuditLogTest {
         }
 
         assertThat(log.problem())
-                .hasValueSatisfying(problem -> assertThat(problem).contains("3 lines are lost"));
+                .hasValueSatisfying(problem -> assertThat(problem).contains("3 lines were lost"));
     }
 
     @Test
@@ -144,7 +144,7 @@ class AuditLogTest {
             log.add(act("bob"));
 
             assertThat(log.problem()).hasValueSatisfying(problem -> assertThat(problem)
-                    .contains(2 * AuditLog.QUEUE + " lines are lost"));
+                    .contains(2 * AuditLog.QUEUE + " lines were lost"));
         }
     }
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Java client against three real nodes. */
+/** Tests the Java configuration client against three real nodes. */
 @Timeout(120)
 class ConfigClientTest {
     @RegisterExtension
@@ -129,7 +129,7 @@ class ConfigClientTest {
                     .join();
             TestCluster.await("the new value", () -> !keys.isEmpty());
             assertThat(keys).containsExactly("30s -> 1m");
-            TestCluster.await("what was there, and the new value", () -> followed.size() == 2);
+            TestCluster.await("the initial value and the new value", () -> followed.size() == 2);
             assertThat(followed).containsExactly("null -> 30s", "30s -> 1m");
         }
     }
@@ -219,7 +219,7 @@ class ConfigClientTest {
                 TestCluster.await("ready", node::ready);
             }
             int last = version;
-            TestCluster.await("all of them", () -> told.size() >= last);
+            TestCluster.await("all versions", () -> told.size() >= last);
             for (int i = 2; i <= last; i++) {
                 assertThat(told.get(i - 1)).isEqualTo(i + " NEXT " + i);
             }
@@ -260,7 +260,7 @@ class ConfigClientTest {
                 cluster.restart(node);
             }
             TestCluster.await(
-                    "the true state",
+                    "the current state",
                     () -> !live.version("g/a").orElseThrow().stale()
                             && live.version("g/b").isEmpty());
         }

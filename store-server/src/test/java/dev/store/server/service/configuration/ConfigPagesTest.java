@@ -26,7 +26,7 @@ import dev.store.api.v1.ConfigSetRetentionRequest;
 import dev.store.api.v1.ConfigStartGrayRequest;
 import org.junit.jupiter.api.Test;
 
-/** What lists, searches, histories and comparisons show. */
+/** Tests listing, searching, history and diffs of configuration entries. */
 class ConfigPagesTest extends OneConfigNode {
     @Test
     void historyIsPagedAndDiffComparesAnyTwoVersions() {
@@ -148,7 +148,7 @@ class ConfigPagesTest extends OneConfigNode {
         refused(
                 ErrorCode.INVALID_ARGUMENT,
                 () -> found(ConfigSearchRequest.newBuilder().setPattern("(").setRegex(true)));
-        // A few characters that stand for ten thousand million.
+        // A short pattern that expands to ten billion characters.
         refused(
                 ErrorCode.INVALID_ARGUMENT,
                 () -> found(ConfigSearchRequest.newBuilder()

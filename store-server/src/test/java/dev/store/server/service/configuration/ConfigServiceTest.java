@@ -158,7 +158,7 @@ class ConfigServiceTest extends OneConfigNode {
                 .setOperation(OperationId.newBuilder().setClientId(78).setSequence(2))
                 .build();
 
-        // Version 1 is forgotten by the rollback to it.
+        // The rollback to version 1 also makes retention delete version 1.
         assertThat(config(node).rollback(back).getOutcomesList())
                 .isEqualTo(config(node).rollback(back).getOutcomesList())
                 .singleElement()
@@ -282,7 +282,7 @@ class ConfigServiceTest extends OneConfigNode {
             TestCluster.await("the version is old", () -> System.currentTimeMillis() > made + 5);
         }
 
-        // However old the one is that was in force until the last publication: it can be rolled back to.
+        // The previous version is kept regardless of its age, so a rollback to it is possible.
         assertThat(history(entry("a"))).extracting(ConfigEntry::getVersion).containsExactly(3L, 2L);
         assertThat(history(entry("b"))).extracting(ConfigEntry::getVersion).containsExactly(3L, 2L, 1L);
     }

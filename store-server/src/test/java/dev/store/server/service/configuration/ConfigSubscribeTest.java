@@ -170,11 +170,11 @@ class ConfigSubscribeTest {
             publish(cluster.leader(), text("g/a", "2"));
             one.awaitChanges(2);
             two.awaitChanges(2);
-            // Whatever a program says of its failure, its subscription lives on.
+            // The subscription survives any failure message.
             two.acknowledge("g/a", 2, "cannot\u0099parse" + "!".repeat(2_000));
 
             Node asked = cluster.nodes().get(2);
-            TestCluster.await("both receipts", () -> receipts(asked).getReceiptsList().stream()
+            TestCluster.await("both acknowledgements", () -> receipts(asked).getReceiptsList().stream()
                     .allMatch(receipt -> receipt.getAcknowledgedAtMs() > 0));
             assertThat(receipts(asked).getReceiptsList())
                     .extracting(
@@ -195,7 +195,7 @@ class ConfigSubscribeTest {
             TestCluster.await("two is gone", () -> receipts(asked).getReceiptsCount() == 1);
             cluster.nodes().get(1).stop();
             TestCluster.await(
-                    "n2 is silent", () -> receipts(asked).getSilentMembersList().equals(java.util.List.of("n2")));
+                    "n2 is reported as unresponsive", () -> receipts(asked).getSilentMembersList().equals(java.util.List.of("n2")));
         }
     }
 

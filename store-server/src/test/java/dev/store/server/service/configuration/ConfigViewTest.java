@@ -119,7 +119,7 @@ class ConfigViewTest {
 
         assertThat(view.entry(ONE)).isSameAs(before);
         assertThat(newest(TWO).held())
-                .as("60 + 30 are there until the load is done")
+                .as("60 + 30 bytes are held until the reload finishes")
                 .isFalse();
         assertThat(view.heldBytes()).isEqualTo(60);
     }
@@ -153,7 +153,7 @@ class ConfigViewTest {
         view.load("default", RecordKind.CONFIG, ONE.key(RecordKind.CONFIG), row(at(2), 5));
         view.load("default", RecordKind.CONFIG_VERSION, ONE.versionKey(1), row(content("old"), 4));
         view.load("default", RecordKind.CONFIG_VERSION, ONE.versionKey(2), row(content("new"), 5));
-        assertThat(view.entry(TWO)).as("shown until loaded").isNotNull();
+        assertThat(view.entry(TWO)).as("visible until the reload finishes").isNotNull();
         view.loaded(9);
 
         assertThat(view.entry(TWO)).isNull();

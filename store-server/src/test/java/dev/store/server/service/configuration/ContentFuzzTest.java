@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 
-/** Whatever people publish is taken or refused, quickly, and what is taken has one reading. */
+/** Fuzzes content validation: any content is quickly accepted or rejected, and accepted content parses consistently. */
 class ContentFuzzTest {
     private static final EntryName ENTRY = new EntryName("default", "g", "n");
 

@@ -23,7 +23,7 @@ class ContentTest {
             assertThat(e).hasMessageContaining("g/n").hasMessageContaining("expected: well-formed");
             return e;
         }
-        throw new AssertionError("taken for well-formed " + type);
+        throw new AssertionError("accepted as well-formed " + type);
     }
 
     private static String tree(ConfigType type, String content) {
@@ -99,7 +99,7 @@ class ContentTest {
     void nothingIsReadFromOutside() {
         malformed(ConfigType.CONFIG_TYPE_XML, "<!DOCTYPE a [<!ENTITY e SYSTEM \"file:///etc/passwd\">]><a>&e;</a>");
         malformed(ConfigType.CONFIG_TYPE_XML, "<a>&undeclared;</a>");
-        // A tag that would make an object of a class says nothing about the value.
+        // A tag that names a Java class is ignored, and instantiates nothing.
         assertThat(tree(ConfigType.CONFIG_TYPE_YAML, "!!javax.script.ScriptEngineManager [x]"))
                 .isEqualTo("[\"x\"]");
     }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Listeners of the Java client that throw, whatever it is. */
+/** Tests configuration listeners of the Java client that throw exceptions or errors. */
 class FailingListenersTest extends OneConfigNode {
     private StoreClient store;
 
@@ -62,7 +62,7 @@ class FailingListenersTest extends OneConfigNode {
             publish("v: 2", ConfigFormat.YAML);
 
             TestCluster.await("the second listener", () -> told.equals(List.of("1>2")));
-            TestCluster.await("the receipt", () -> failure().contains("this part of the program has a bug"));
+            TestCluster.await("the reported failure", () -> failure().contains("this part of the program has a bug"));
         }
     }
 
@@ -151,7 +151,7 @@ class FailingListenersTest extends OneConfigNode {
                         .start(change -> seen.add(client.kv().get("k").join().revision()))) {
             publish("1", ConfigFormat.TEXT);
 
-            TestCluster.await("the answer", () -> !seen.isEmpty());
+            TestCluster.await("the response", () -> !seen.isEmpty());
         } finally {
             single.shutdownNow();
         }

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the words of each format mean, by its specification. */
+/** Tests that each content format is parsed according to its specification. */
 class FormatsTest {
     private static final EntryName ENTRY = new EntryName("default", "g", "n");
 
@@ -99,7 +99,7 @@ class FormatsTest {
         refused(
                 ConfigType.CONFIG_TYPE_YAML,
                 content.getBytes(StandardCharsets.UTF_8),
-                "*b stands within what it names");
+                "*b is used inside the collection that it refers to");
     }
 
     @Test
@@ -194,7 +194,7 @@ class FormatsTest {
                 ENTRY, ConfigType.CONFIG_TYPE_XML, ByteString.copyFromUtf8("\uFEFF<?xml version='1.0'?>\r\n<a/>"));
     }
 
-    /** As editors, spreadsheets and Windows save the same text. */
+    /** Covers the encodings and line endings that editors, spreadsheets and Windows produce for the same text. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

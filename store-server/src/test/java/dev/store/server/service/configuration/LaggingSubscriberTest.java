@@ -17,9 +17,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Subscribers that fall behind. Their queues are in the client and in the node that serves it, so one node is enough. */
+/**
+ * Tests subscribers that fall behind. Their queues are in the client and in the node that serves it, so one node is
+ * enough.
+ */
 class LaggingSubscriberTest extends OneConfigNode {
-    /** More than a thousand publications, one after the other: the same entry admits no more at a time. */
+    /**
+     * Makes more than a thousand publications sequentially, because concurrent ones to the same entry would conflict.
+     */
     @Test
     @Tag("full")
     @Timeout(300)
@@ -28,7 +33,7 @@ class LaggingSubscriberTest extends OneConfigNode {
         try (PausedSubscriber subscriber = new PausedSubscriber(node, WireSubscriber.to("g/a"))) {
             subscriber.read(1);
             TestCluster.await("the state", () -> !subscriber.told().isEmpty());
-            // More than connection and queue hold together.
+            // More than the connection's buffers and the queue can hold together.
             String large = "x".repeat(30_000);
             for (int i = 1; i <= 1_300; i++) {
                 publish(node, text("g/a", i + large));

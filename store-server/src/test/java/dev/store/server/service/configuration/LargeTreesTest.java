@@ -22,9 +22,9 @@ import dev.store.api.v1.ConfigType;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
 
-/** Small contents that stand for very much. */
+/** Tests small YAML content that aliases expand into a very large tree. */
 class LargeTreesTest extends OneConfigNode {
-    /** A text under an anchor that is used many times, as a bundle of certificates would be. */
+    /** An anchored string that is referenced many times, like a certificate bundle. */
     private static String bundle(int characters, int uses) {
         return "ca: &ca \"" + "x".repeat(characters) + "\"\nuses: ["
                 + String.join(", ", Collections.nCopies(uses, "*ca")) + "]\n";

@@ -10,7 +10,7 @@ import dev.store.server.testing.TestCluster.Node;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 
-/** One node over the wire; each test has groups of its own. */
+/** A base class for configuration tests on one node. Each test uses separate groups. */
 abstract class OneConfigNode extends OneNode {
     Node node;
     String group;

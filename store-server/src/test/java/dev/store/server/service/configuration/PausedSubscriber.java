@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A subscriber that reads only when told. */
+/** A test subscriber that reads only on request. */
 final class PausedSubscriber implements AutoCloseable {
     private final List<ConfigChange> changes = new ArrayList<>();
     private final ClientCall<ConfigSubscribeRequest, ConfigSubscribeResponse> call;

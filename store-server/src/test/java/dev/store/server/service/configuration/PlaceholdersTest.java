@@ -83,7 +83,7 @@ class PlaceholdersTest {
         assertThat(resolve("$$${g/price} $$$${g/price} $$${x}")).isEqualTo("$5 $${g/price} $${x}");
     }
 
-    /** Values that would mean more than themselves if they were pasted. */
+    /** Values that would change the surrounding structure if they were inserted without escaping. */
     private static final List<String> NASTY = List.of(
             "a\"b\\c",
             "it's",
@@ -179,10 +179,10 @@ class PlaceholdersTest {
 
         for (String content : new String[] {"v: '${g/s:v}'", "v: a ${g/s:v}", "v: >\n  ${g/s:v}"}) {
             assertThatThrownBy(() -> resolve(ConfigType.CONFIG_TYPE_YAML, content))
-                    .hasMessageContainingAll("${g/s:v} in g/self", "between double quotes");
+                    .hasMessageContainingAll("${g/s:v} in g/self", "in double quotes");
         }
         assertThatThrownBy(() -> resolve(ConfigType.CONFIG_TYPE_TOML, "v = '${g/s:v}'"))
-                .hasMessageContaining("between double quotes");
+                .hasMessageContaining("in double quotes");
     }
 
     @Test

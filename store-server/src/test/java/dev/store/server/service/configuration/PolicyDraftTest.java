@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How the text of a traffic policy is read, when it is published and when it is loaded from storage. */
+/** Tests how a traffic policy is parsed on publication and when it is loaded from storage. */
 class PolicyDraftTest {
     private final PolicyRule rule = new PolicyRule(ConfigModule.trees());
     private final List<String> notes = new ArrayList<>();

@@ -12,7 +12,7 @@ import dev.store.server.testing.Fuzz;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Whatever people publish as a traffic policy is refused with a reason, or steers calls everywhere. */
+/** Fuzzes traffic policies: each is either rejected with a reason or usable by all routers. */
 class PolicyRuleFuzzTest {
     private static final List<String> SAMPLES = List.of("""
             timeout: 500ms

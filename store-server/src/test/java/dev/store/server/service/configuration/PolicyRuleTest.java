@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What may be published as a traffic policy, read as all contents are. */
+/** Tests the parsing and validation of traffic policies. */
 class PolicyRuleTest {
     private static final PolicyRule RULE = new PolicyRule(ConfigModule.trees());
 
@@ -35,8 +35,8 @@ class PolicyRuleTest {
     @CsvSource(delimiter = '|', textBlock = """
                     tls: {names: [a]}                     | tls.mode: is missing (expected: permissive or mutual)
                     tls: {mode: simple}                   | tls.mode: "simple" (expected: permissive, mutual
-                    tls: {mode: mutual, names: ["a b"]}   | tls.names[0]: "a b" (expected: a name of certificates
-                    tls: {mode: mutual, names: [a, a]}    | tls.names[1]: "a" stands twice
+                    tls: {mode: mutual, names: ["a b"]}   | tls.names[0]: "a b" (expected: a name in a certificate
+                    tls: {mode: mutual, names: [a, a]}    | tls.names[1]: "a" appears twice
                     """)
     void encryptionThatMeansNothingIsRefused(String yaml, String reason) {
         assertThatThrownBy(() -> read(yaml)).hasMessageContaining(reason);
@@ -109,25 +109,31 @@ class PolicyRuleTest {
             delimiter = '|',
             value = {
                 "{retrys: 3} | retrys: no such field (expected: … did you mean retry?)",
-                "{timeout: 500} | timeout: \"500\" has no unit (expected: a time such as 500ms, 2s or 1m)",
-                "{timeout: 5 parsecs} | timeout: \"5 parsecs\" (expected: a time such as 500ms, 2s or 1m)",
-                "{service: other} | service: other (expected: payments, as its entry is named)",
+                "{timeout: 500} | timeout: \"500\" has no unit (expected: a duration such as 500ms, 2s or 1m)",
+                "{timeout: 5 parsecs} | timeout: \"5 parsecs\" (expected: a duration such as 500ms, 2s or 1m)",
+                "{service: other} | service: other (expected: payments, the name of its entry)",
                 "{retry: {on: 503}} | retry.attempts: 0 (expected: 1 to 10)",
                 "{retry: {attempts: 2, on: unavailabel}} | retry.on[0]: \"unavailabel\" (expected: … did you mean unavailable?)",
-                "{routes: [{targets: [{subset: v2}]}]} | routes[0].targets[0].subset: \"v2\" (expected: a name that stands under subsets; there are none)",
+                "{routes: [{targets: [{subset: v2}]}]} | routes[0].targets[0].subset: \"v2\" (expected:"
+                        + " a name defined under subsets, but the policy defines none)",
                 "{routes: [{targets: [{service: a, weight: 90}, {service: b, weight: 5}]}]} | routes[0].targets: the weights add up to 95 (expected: 100)",
-                "{routes: [{targets: [{service: a, weight: 100}, {service: b}]}]} | routes[0].targets[1].weight: is missing (expected: a share of 0 to 100 for each target)",
+                "{routes: [{targets: [{service: a, weight: 100}, {service: b}]}]} |"
+                        + " routes[0].targets[1].weight: is missing (expected: a weight of 0 to 100 for each target)",
                 "{routes: [{targets: [{service: a, weight: 120}]}]} | routes[0].targets[0].weight: 120 (expected: 0 to 100)",
-                "{routes: [{match: {path: pay}}]} | routes[0].matches[0].path: \"pay\" (expected: / first, and no query)",
-                "{routes: [{match: {pathRegex: '/a('}}]} | routes[0].matches[0].pathRegex: \"/a(\": missing closing ) (expected: an expression of RE2)",
-                "{routes: [{}, {match: {path: /pay}}]} | routes[1]: no call comes here, route routes[0] before takes them all (expected: the narrower route first)",
-                "{routes: [{match: {headers: {name: x, exact: y}}}]} | routes[0].matches[0].headers: a name among names (expected: a list, each item with a dash: - name: x)",
+                "{routes: [{match: {path: pay}}]} | routes[0].matches[0].path: \"pay\" (expected: a path"
+                        + " that starts with / and has no query)",
+                "{routes: [{match: {pathRegex: '/a('}}]} | routes[0].matches[0].pathRegex: \"/a(\":"
+                        + " missing closing ) (expected: an RE2 regular expression)",
+                "{routes: [{}, {match: {path: /pay}}]} | routes[1]: is unreachable, because the earlier"
+                        + " route routes[0] matches all its calls (expected: the narrower route first)",
+                "{routes: [{match: {headers: {name: x, exact: y}}}]} | routes[0].matches[0].headers: the"
+                        + " key name is ambiguous here (expected: a list, each item with a dash: - name: x)",
                 "{routes: [{requestHeaders: {set: {Host: a}}}]} | routes[0].requestHeaders.set: \"Host\" (expected: … rewrite.host changes the host)",
                 "{routes: [{redirect: {host: 'https://a'}}]} | routes[0].redirect.host: \"https://a\" (expected: a host such as … api:8080)",
                 "{routes: [{rewrite: {host: a/b}}]} | routes[0].rewrite.host: \"a/b\" (expected: a host such as … api:8080)",
                 "{routes: [{redirect: {path: /a b}}]} | routes[0].redirect.path: \"/a b\" (expected: %20 for a space)",
                 "{balancing: round-robbin} | balancing: \"round-robbin\" (expected: … did you mean round-robin?)",
-                "{timeout: 1s, timeout_ms: 2s} | timeout: stands twice (expected: once)",
+                "{timeout: 1s, timeout_ms: 2s} | timeout: appears twice (expected: once)",
                 "[] | a list (expected: fields such as routes, timeout, balancing)"
             })
     void whatIsWrongIsRefusedWithItsPlaceAndWhatWasExpected(String yaml, String message) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a subscriber of the Java client knows when it begins again: after a member has gone, or in the next process. */
+/** Tests how a subscriber of the Java client resumes after losing its member, or in a new process. */
 @Timeout(180)
 class ResumedSubscriptionTest {
     private TestCluster cluster;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A schema never passes a value silently that a Spring application reads differently. */
+/** Tests that a schema never silently accepts a value that a Spring application reads differently. */
 class SpringReadingTest extends OneConfigNode {
     private static Optional<String> difference(ConfigType type, String text) {
         ByteString content = ByteString.copyFromUtf8(text);

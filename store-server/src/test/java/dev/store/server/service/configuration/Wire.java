@@ -21,7 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
-/** Short ways to say what a client of the configuration service says. */
+/** Shortcuts for the gRPC calls of the configuration service. */
 final class Wire {
     private Wire() {}
 
@@ -92,7 +92,7 @@ final class Wire {
         return ConfigInstance.newBuilder().setId(id);
     }
 
-    /** Calls, and gives the error that must come back. */
+    /** Makes a call that must fail with the given code, and returns the error. */
     static StoreException refused(ErrorCode code, ThrowingCallable call) {
         Throwable thrown = catchThrowable(call);
         assertThat(thrown).as("an error").isNotNull();

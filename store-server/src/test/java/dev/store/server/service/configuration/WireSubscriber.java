@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A subscriber over the wire that keeps all it gets. */
+/** A gRPC subscriber that records every message. */
 final class WireSubscriber implements AutoCloseable {
     private final List<ConfigSubscribeResponse> messages = new ArrayList<>();
     private final StreamObserver<ConfigSubscribeRequest> requests;
@@ -44,7 +44,7 @@ final class WireSubscriber implements AutoCloseable {
 
                     @Override
                     public void onCompleted() {
-                        // The test ends it.
+                        // The test closes the stream.
                     }
                 });
         requests.onNext(
@@ -80,7 +80,7 @@ final class WireSubscriber implements AutoCloseable {
                 .toList();
     }
 
-    /** What it got, as "group/name version kind content". */
+    /** The received changes, each as "group/name version kind content". */
     List<String> told() {
         return changes().stream()
                 .map(change -> change.getEntry().getKey().getGroup() + "/"
@@ -99,13 +99,13 @@ final class WireSubscriber implements AutoCloseable {
     }
 
     WireSubscriber awaitInStep() {
-        TestCluster.await("the mark", () -> messages().stream().anyMatch(ConfigSubscribeResponse::getInStep));
+        TestCluster.await("the end-of-snapshot marker", () -> messages().stream().anyMatch(ConfigSubscribeResponse::getInStep));
         return this;
     }
 
     void awaitChanges(int count) {
         TestCluster.await(
-                count + " changes (told: " + told() + ")", () -> changes().size() >= count);
+                count + " changes (received: " + told() + ")", () -> changes().size() >= count);
     }
 
     void awaitEnd() {

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members look at real little servers. */
+/** Tests active health checks against small real servers. */
 @Timeout(120)
 class ActiveChecksTest {
     private TestCluster cluster;
@@ -141,7 +141,7 @@ class ActiveChecksTest {
         for (int i = 0; i < 6; i++) {
             awaitStatus("web" + i, HEALTH_STATUS_PASSING);
         }
-        // Six checks on three members: each has some, or the other two get them all; either way all must go on.
+        // Six checks on three members. Whichever checks the stopped member owned, all six must keep running.
         Node stopped = cluster.follower();
         stopped.stop();
         status.set(500);
@@ -155,6 +155,6 @@ class ActiveChecksTest {
         Instance.Builder outside = instance("out", 80, httpCheck()).setAddress("192.0.2.1");
 
         assertThat(failure(() -> register(cluster.node(0), outside)).getMessage())
-                .contains("instance.address: 192.0.2.1 (expected: within checks.allowed, [127.0.0.0/8]");
+                .contains("instance.address: 192.0.2.1 (expected: an address within checks.allowed, [127.0.0.0/8]");
     }
 }

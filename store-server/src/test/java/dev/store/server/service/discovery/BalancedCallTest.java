@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Calls that a balancer makes, and so knows how they end. */
+/** Tests calls that are made through a balancer, which therefore sees their outcome. */
 @Timeout(60)
 class BalancedCallTest {
     @TempDir

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whatever is wrong with a request is named with its value. */
+/** Tests that invalid discovery requests are rejected with the field and its value. */
 class DiscoveryBadInputTest {
     static Stream<Arguments> instances() {
         return Stream.of(
@@ -46,12 +46,12 @@ class DiscoveryBadInputTest {
                 wrong(good().setWeight(6_553_501), "instance.weight: 6553501"),
                 wrong(good().addPorts(port("x", 0)), "instance.ports[1].number: 0 (expected: 1 to 65535)"),
                 wrong(good().addPorts(port("x", 65_536)), "instance.ports[1].number: 65536"),
-                wrong(good().addPorts(port("http", 1)), "instance.ports[1].name: \"http\" (expected: different"),
+                wrong(good().addPorts(port("http", 1)), "instance.ports[1].name: \"http\" (expected: a name that is unique"),
                 wrong(
                         good().addPorts(port("x", 1).toBuilder().setProtocol("HTTP")),
                         "instance.ports[1].protocol: \"HTTP\""),
                 wrong(good().addTags(""), "instance.tags[0]: \"\""),
-                wrong(good().addTags("a").addTags("a"), "instance.tags[1]: \"a\" (expected: different"),
+                wrong(good().addTags("a").addTags("a"), "instance.tags[1]: \"a\" (expected: no duplicate tags"),
                 wrong(good().addTags("x".repeat(4_097)), "at most 4096 characters"),
                 wrong(good().putMetadata("", "v"), "instance.metadata: an empty name"),
                 wrong(good().putMetadata("k", "v\u0007"), "instance.metadata[\"k\"]: \"v?\""),
@@ -136,7 +136,8 @@ class DiscoveryBadInputTest {
         CheckRules off = new CheckRules(new ChecksSettings(false, List.of()));
 
         assertThatThrownBy(() -> off.check(active))
-                .hasMessageContaining("instance.checks[0]: \"c\" is active (expected: reported; checks.enabled is off");
+                .hasMessageContaining("instance.checks[0]: \"c\" is an active check (expected: a reported check, because"
+                        + " checks.enabled is off");
         off.check(good().addChecks(reported("r")).build());
     }
 

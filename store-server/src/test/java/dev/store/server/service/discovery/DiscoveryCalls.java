@@ -22,7 +22,7 @@ import io.grpc.StatusRuntimeException;
 import java.util.List;
 import org.assertj.core.api.Assertions;
 
-/** Calls of the discovery service, as tests speak of them. */
+/** Shortcuts for the gRPC calls of the discovery service. */
 final class DiscoveryCalls {
     private DiscoveryCalls() {}
 
@@ -70,7 +70,7 @@ final class DiscoveryCalls {
                 .build();
     }
 
-    /** Everything of a service, as the cluster knows it. */
+    /** All instances of a service, by a linearizable read. */
     static ResolveResponse every(Node member, String service) {
         return member.discovery()
                 .resolve(ResolveRequest.newBuilder()
@@ -80,7 +80,7 @@ final class DiscoveryCalls {
                         .build());
     }
 
-    /** What a caller gets who has no wishes, as the cluster knows it. */
+    /** The result of a query without filters, by a linearizable read. */
     static ResolveResponse resolve(Node member, String service) {
         return resolve(member, ResolveRequest.newBuilder().setService(service));
     }
@@ -120,7 +120,7 @@ final class DiscoveryCalls {
                 .getChanged();
     }
 
-    /** The error that a call ends with. */
+    /** The error that a call fails with. */
     static StoreException failure(Runnable call) {
         try {
             call.run();

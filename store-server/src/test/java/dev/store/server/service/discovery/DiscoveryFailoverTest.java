@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What leader changes and restarts do to services: nothing. */
+/** Tests that leader changes and restarts do not affect registered services. */
 @Timeout(180)
 class DiscoveryFailoverTest {
     @RegisterExtension
@@ -87,12 +87,12 @@ class DiscoveryFailoverTest {
         register(cluster.node(0), ephemeral("s", "h", "gone", 1_000).setDeregisterAfterMs(4_000));
         TestCluster.await("critical", () -> state("gone") == HEALTH_STATUS_CRITICAL.getNumber());
         TestCluster.await(
-                "the time noted",
+                "the expiry time is recorded",
                 () -> every(cluster.leader(), "s").getInstances(0).getSinceMs() > 0
                         && cluster.leader().server() != null);
         long since = every(cluster.leader(), "s").getInstances(0).getSinceMs();
         Node leader = cluster.leader();
-        TestCluster.await("the note on all members", () -> cluster.nodes().stream()
+        TestCluster.await("the expiry record on all members", () -> cluster.nodes().stream()
                 .allMatch(node -> every(node, "s").getInstances(0).getSinceMs() == since));
         long stoppedAt = System.nanoTime();
         leader.stop();
@@ -105,7 +105,7 @@ class DiscoveryFailoverTest {
         });
 
         TestCluster.await("removed", () -> ids(every(cluster.leader(), "s")).equals(List.of("h/stays")));
-        // The new leader's clock starts when it leads, so from the change on the whole time passes once more.
+        // The new leader's clock starts with its term, so the full delay elapses again after the leader change.
         assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - stoppedAt)).isGreaterThan(3_900);
         cluster.restart(leader);
         cluster.awaitReady();
@@ -122,7 +122,7 @@ class DiscoveryFailoverTest {
 
     @Test
     void massFailureRemovesNobodyWhileTheServiceIsProtected() {
-        // Long enough for the last one to come before the first one is silent.
+        // Long enough to register the last instance before the first one expires.
         long timeToLiveMs = 3_000;
         for (int i = 0; i < 4; i++) {
             register(cluster.node(0), ephemeral("s", "h", "" + i, timeToLiveMs).setDeregisterAfterMs(1_000));
@@ -131,7 +131,7 @@ class DiscoveryFailoverTest {
         register(cluster.node(0), persistent("control", "h", "2"));
 
         TestCluster.await("protected", () -> every(cluster.node(0), "s").getProtected());
-        // The control's time is longer: once it is removed, the time of the others is over too.
+        // The control instance has a longer delay. Once it is removed, the others are overdue too.
         TestCluster.await("the control removed", () -> ids(every(cluster.node(0), "control"))
                 .equals(List.of("h/2")));
 

@@ -13,7 +13,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Rules that are pure functions of what they are given. */
+/**
+ * Tests the pure functions of discovery: protection, removal rate, thresholds, check assignment and output throttling.
+ */
 class DiscoveryRulesTest {
     @Test
     void protectionBeginsBelowTheThresholdAndEndsOnlyWellAboveIt() {

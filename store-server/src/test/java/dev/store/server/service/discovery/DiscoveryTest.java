@@ -50,7 +50,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Services over the wire on three real nodes, each test with a service of its own. */
+/** Tests service discovery over gRPC on three real nodes. Each test uses a separate service. */
 @Timeout(120)
 class DiscoveryTest {
     private static TestCluster cluster;

@@ -18,11 +18,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 
-/** A program for a JVM with a small heap: registers more than fits it, in a node that must live on, and start again. */
+/**
+ * A program for a JVM with a small heap. It registers more instances than fit, and checks that the node survives and
+ * can restart.
+ */
 final class FullRegistry {
     static final int HEAP_MEBIBYTES = 160;
 
-    /** Twice as much as fits the whole heap in the form in which it is held. */
+    /** In their in-memory form, this many instances need twice the heap. */
     private static final int INSTANCES = 10_000;
 
     private static final int AT_ONCE = 50;
@@ -33,7 +36,7 @@ final class FullRegistry {
         this.node = node;
     }
 
-    /** Prints how many instances were taken. */
+    /** Prints how many instances were accepted. */
     public static void main(String[] args) throws Exception {
         try (TestCluster cluster = TestCluster.start(Path.of(args[0]), 1, Map.of())) {
             cluster.awaitReady();
@@ -70,7 +73,7 @@ final class FullRegistry {
                 return taken;
             }
         }
-        throw new AssertionError("all of " + INSTANCES + " instances were taken");
+        throw new AssertionError("all of " + INSTANCES + " instances were accepted");
     }
 
     private static void expectFull(StoreException refusal) {
@@ -81,12 +84,12 @@ final class FullRegistry {
     private void lookAgain(int taken) {
         assertThat(DiscoveryCalls.every(node, "service-0").getInstancesCount()).isEqualTo(Math.min(100, taken));
         assertThat(DiscoveryCalls.register(node, instance(0).setWeight(7)))
-                .as("one that is there may register again")
+                .as("an existing instance can register again")
                 .isPositive();
         assertThat(DiscoveryCalls.deregister(node, "service-0", "host-0", "1")).isTrue();
     }
 
-    /** About 14 KB, so 33 KB of the heap. */
+    /** About 14 KB encoded, and 33 KB on the heap. */
     private static Instance.Builder instance(int i) {
         Instance.Builder instance = DiscoveryCalls.persistent("service-" + i / 100, "host-" + i, "1");
         for (int k = 0; k < 14; k++) {

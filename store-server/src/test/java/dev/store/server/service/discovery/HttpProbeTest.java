@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** What answers mean that are not of the plainest kind; without a network. */
+/** Tests the handling of unusual HTTP responses in a probe, without a network. */
 class HttpProbeTest {
     private final CompletableFuture<Probes.Result> result = new CompletableFuture<>();
     private final EmbeddedChannel channel = new EmbeddedChannel();

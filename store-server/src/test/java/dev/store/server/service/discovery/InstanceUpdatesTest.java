@@ -20,7 +20,7 @@ import dev.store.server.testing.TestCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Registrations that update or move an instance, and checks that have options of their own. */
+/** Tests registrations that update or move an instance, and per-check options. */
 class InstanceUpdatesTest extends OneNode {
     private long update(RegisterRequest.Builder request) {
         return node().discovery()

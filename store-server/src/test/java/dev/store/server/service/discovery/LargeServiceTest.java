@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A service whose instances do not fit one message. */
+/** Tests a service whose instances do not fit into one message. */
 class LargeServiceTest extends OneNode {
     private static final int INSTANCES = 1_200;
 

@@ -29,11 +29,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The Java client gives up a registration that is still on its way to a real node. The test says when each call arrives there. */
+/**
+ * Tests the Java client canceling a registration that is still in flight to a real node. The test controls when each
+ * call arrives.
+ */
 class LateRegistrationTest extends OneNode {
     private record Held<Q, A>(Q request, StreamObserver<A> out) {}
 
-    /** The way to the node: calls stay here until the test passes them on. */
+    /** A proxy in front of the node that holds calls until the test forwards them. */
     private static final class Way extends DiscoveryGrpc.DiscoveryImplBase {
         private final BlockingQueue<Held<RegisterRequest, RegisterResponse>> registrations =
                 new LinkedBlockingQueue<>();
@@ -72,13 +75,13 @@ class LateRegistrationTest extends OneNode {
         door.shutdownNow();
     }
 
-    /** A registration that its caller has canceled, whose outcome the client does not know, and that the node has not seen. */
+    /** A canceled registration whose outcome the client does not know, and that the node has not seen yet. */
     private RegisterRequest givenUp() throws InterruptedException {
         client.services()
                 .register(Registration.of(name(), "h", "1").address("127.0.0.1"))
                 .cancel(true);
         var held = way.registrations.take();
-        held.out().onError(GrpcErrors.toGrpc(new StoreException(ErrorCode.INTERNAL, "no answer came")));
+        held.out().onError(GrpcErrors.toGrpc(new StoreException(ErrorCode.INTERNAL, "no response")));
         return held.request();
     }
 

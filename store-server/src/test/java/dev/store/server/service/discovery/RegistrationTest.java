@@ -51,7 +51,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An instance belongs to the process that has registered it last, and comes back as that process has described it last. */
+/**
+ * Tests that an instance belongs to the process that registered it last, and that the client re-registers its latest
+ * definition.
+ */
 @Timeout(60)
 class RegistrationTest {
     private static TestCluster cluster;
@@ -105,7 +108,7 @@ class RegistrationTest {
         for (int round = 0; round < 3; round++) {
             long before = instances(service).get(0).revision();
             DiscoveryCalls.deregister(member, service, "h", "1");
-            TestCluster.await("as it was last", () -> instances(service).stream()
+            TestCluster.await("the latest definition", () -> instances(service).stream()
                     .anyMatch(instance -> instance.revision() > before
                             && instance.port("http") == 81
                             && instance.weight() == 7
@@ -163,7 +166,7 @@ class RegistrationTest {
     void whoGivesUpRegisteringHasRegisteredNothingAndUndoesNothingThatComesLater(TestInfo test) {
         String service = service(test);
         store.services().register(registration(service)).cancel(true);
-        TestCluster.await("registered and taken back", () -> {
+        TestCluster.await("registered and rolled back", () -> {
             ServiceState state = other.services()
                     .resolve(ServiceQuery.of(service).every().linearizable())
                     .join();
@@ -198,12 +201,12 @@ class RegistrationTest {
             CompletableFuture<?> asked =
                     far.services().register(registration(service).persistent());
             asked.cancel(true);
-            // Fails in the order of asking: behind the registration, whose time is over then.
+            // Calls fail in order, so the registration has timed out by the time this one fails.
             assertThat(far.services().deregister(service, "h", "1")).failsWithin(Duration.ofSeconds(10));
 
             door.hang(false);
 
-            TestCluster.await("registered and taken back", () -> {
+            TestCluster.await("registered and rolled back", () -> {
                 ServiceState state = other.services()
                         .resolve(ServiceQuery.of(service).every().linearizable())
                         .join();

@@ -17,7 +17,7 @@ import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** What it costs a member to resolve a service of 25 instances, as 50,000 in 2,000 services have; without the transport. */
+/** Measures resolving a service of 25 instances (as with 50,000 instances in 2,000 services), without the transport. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
@@ -70,7 +70,7 @@ public class ResolveBenchmark {
                 : Selection.of(service, request).encoded(service);
     }
 
-    /** All that are healthy: what most callers ask for, encoded once for all of them. */
+    /** All healthy instances: the most common query, whose response is encoded once and shared. */
     @Benchmark
     public ByteString plain() {
         return resolve(plain);

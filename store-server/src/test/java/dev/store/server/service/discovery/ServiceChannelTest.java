@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Channels of grpc-java on {@code store:///SERVICE} call whom the balancers of Store would call. */
+/** Tests that grpc-java channels on {@code store:///SERVICE} choose the same instances as Store's balancers. */
 @Timeout(60)
 class ServiceChannelTest {
     @TempDir
@@ -124,7 +124,7 @@ class ServiceChannelTest {
 
             store.services().drain("s", "h", "light", true).join();
             store.services().drain("s", "h", "heavy", true).join();
-            TestCluster.await("nobody is left", () -> !call(channel).isOk());
+            TestCluster.await("no instance is left", () -> !call(channel).isOk());
             assertThat(call(channel).getDescription()).contains("no instance that may be called");
 
             store.services().drain("s", "h", "light", false).join();
@@ -146,11 +146,11 @@ class ServiceChannelTest {
         ManagedChannel channel =
                 NettyChannelBuilder.forTarget("store:///s").usePlaintext().build();
         try {
-            TestCluster.await("five calls in vain", () -> {
+            TestCluster.await("five failed calls", () -> {
                 var unused = call(channel, Duration.ofSeconds(1));
                 return calls.getOrDefault("hung", 0) >= 5;
             });
-            // The last of them is over by now, and counts.
+            // The last of them has finished by now, and is counted.
             assertThat(spread(channel, 60)).doesNotContainKey("hung");
         } finally {
             channel.shutdownNow();

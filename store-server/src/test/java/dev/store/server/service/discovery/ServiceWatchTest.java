@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Watches of services over the wire, also while nodes stop and come back. */
+/** Tests service watches over gRPC, including while nodes stop and restart. */
 @Timeout(120)
 class ServiceWatchTest {
     @RegisterExtension
@@ -130,7 +130,7 @@ class ServiceWatchTest {
             watcher.await("the instance", now -> now.instances().containsKey("s/h/1"));
             seen = watcher.messages().get(watcher.messages().size() - 1).getRevision();
             first.stop();
-            watcher.await("the end", now -> now.failure() != null);
+            watcher.await("the stream to close", now -> now.failure() != null);
         }
         long later = register(other, persistent("s", "h", "2"));
         try (ServiceWatcher resumed = new ServiceWatcher(other, of("s").setAtLeastRevision(Math.max(seen, later)))) {
@@ -182,7 +182,7 @@ class ServiceWatchTest {
     @Test
     void watchOfNothingIsRefused() {
         try (ServiceWatcher watcher = new ServiceWatcher(cluster.node(0), WatchServicesRequest.newBuilder())) {
-            watcher.await("the refusal", seen -> seen.failure() != null);
+            watcher.await("the error", seen -> seen.failure() != null);
             assertThat(GrpcErrors.fromGrpc(Objects.requireNonNull(watcher.failure()))
                             .code())
                     .isEqualTo(ErrorCode.INVALID_ARGUMENT);

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Follows a watch of services, and knows what it has shown. */
+/** A test client that consumes a service watch and tracks the resulting state. */
 final class ServiceWatcher implements StreamObserver<WatchServicesResponse>, AutoCloseable {
     private final Context.CancellableContext context = Context.current().withCancellation();
     private final Map<String, InstanceState> instances = new TreeMap<>();
@@ -68,9 +68,9 @@ final class ServiceWatcher implements StreamObserver<WatchServicesResponse>, Aut
         return new TreeMap<>(services);
     }
 
-    /** The revision of the mark, once it was sent. */
+    /** Waits for the end-of-snapshot marker, and returns its revision. */
     long awaitComplete() {
-        await("the mark", watcher -> watcher.messages.stream().anyMatch(WatchServicesResponse::getComplete));
+        await("the end-of-snapshot marker", watcher -> watcher.messages.stream().anyMatch(WatchServicesResponse::getComplete));
         return messages().stream()
                 .filter(WatchServicesResponse::getComplete)
                 .findFirst()

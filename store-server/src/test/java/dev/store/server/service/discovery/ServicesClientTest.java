@@ -53,7 +53,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Java client of services against three real nodes, some of which stop. */
+/** Tests the Java discovery client against three real nodes, some of which stop. */
 @Timeout(180)
 class ServicesClientTest {
     @RegisterExtension
@@ -105,14 +105,14 @@ class ServicesClientTest {
         cluster.restart(stopped);
         cluster.awaitReady();
         TestCluster.await(
-                "twice its time",
+                "twice its TTL",
                 () -> System.nanoTime() - since > Duration.ofSeconds(6).toNanos());
         assertThat(resolved("s").instances()).singleElement().satisfies(instance -> {
             assertThat(instance.health()).isEqualTo(Health.PASSING);
             assertThat(instance.port("http")).isEqualTo(80);
         });
 
-        // As if it had been gone for too long.
+        // Simulate the removal of an instance that was unreachable for too long.
         DiscoveryCalls.deregister(cluster.node(0), "s", "h", "1");
         TestCluster.await("registered again", () -> resolved("s").instances().size() == 1);
 
@@ -139,7 +139,7 @@ class ServicesClientTest {
                             == 1);
             store.services().clearPolicy("s").join();
             TestCluster.await(
-                    "one after the other again",
+                    "round robin again",
                     () -> Stream.generate(() -> picked(balancer, "key"))
                                     .limit(20)
                                     .distinct()
@@ -219,7 +219,7 @@ class ServicesClientTest {
         Set<Integer> answered = ConcurrentHashMap.newKeySet();
         Server first = server(answered);
         Server second = server(answered);
-        // A server that has ended has no port any more.
+        // A stopped server no longer reports its port.
         int firstPort = first.getPort();
         NameResolverRegistry.getDefaultRegistry().register(provider);
         ManagedChannel channel = NettyChannelBuilder.forTarget("store:///greeter?port=grpc")
@@ -234,7 +234,7 @@ class ServicesClientTest {
                                 .port("grpc", server.getPort(), "grpc"))
                         .join();
             }
-            TestCluster.await("both answer", () -> {
+            TestCluster.await("both respond", () -> {
                 call(channel);
                 return answered.equals(Set.of(firstPort, second.getPort()));
             });
@@ -302,7 +302,7 @@ class ServicesClientTest {
                 return met.size() == 3;
             });
             store.services().drain("s", "h", "1", true).join();
-            TestCluster.await("the drained one left out", () -> {
+            TestCluster.await("the drained instance is skipped", () -> {
                 for (int i = 0; i < 6; i++) {
                     ServiceBalancer.Pick pick = balancer.pick();
                     pick.succeeded();

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** A watch of services whose caller does not read. */
+/** Tests a service watch whose client does not read. */
 class UnreadServiceWatchTest {
     private final ServiceView view = new ServiceView(new KnownServices.Changes() {
         @Override
@@ -32,7 +32,7 @@ class UnreadServiceWatchTest {
     private long nanos = 1;
     private long revision;
 
-    @SuppressWarnings("NullAway") // A watch itself makes no use of the records.
+    @SuppressWarnings("NullAway") // A watch does not use the records.
     private ServiceWatch watch() {
         return new ServiceWatch(
                 call,

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A streamed range, over the wire, whose time is up. */
+/** Tests the expiry of a streamed range over gRPC. */
 @Timeout(60)
 class RangeStreamExpiryTest {
     private static final int ENTRIES = 12;
@@ -87,7 +87,7 @@ class RangeStreamExpiryTest {
                 call.readOn();
 
                 Throwable failure = call.end.get(20, TimeUnit.SECONDS);
-                assertThat(failure).as("the stream's end").isNotNull();
+                assertThat(failure).as("the error that closed the stream").isNotNull();
                 assertThat(GrpcErrors.fromGrpc(failure).code()).isEqualTo(ErrorCode.STREAM_EXPIRED);
                 assertThat(failure).hasMessageContaining("at revision " + node.revision());
                 assertThat(call.entries.get()).isBetween(1, ENTRIES - 1);
@@ -111,7 +111,7 @@ class RangeStreamExpiryTest {
                 .start();
     }
 
-    /** Takes one chunk and then none until it is told to. */
+    /** Reads one chunk, and then nothing until the test resumes it. */
     private static final class StalledRange implements ClientResponseObserver<RangeRequest, RangeChunk> {
         final CompletableFuture<Boolean> first = new CompletableFuture<>();
         final CompletableFuture<@Nullable Throwable> end = new CompletableFuture<>();
@@ -145,7 +145,7 @@ class RangeStreamExpiryTest {
         }
     }
 
-    /** Keeps what it is asked to do later until the test says that it is later. */
+    /** A timer that holds its tasks until the test fires them. */
     private static final class ManualTimer extends ScheduledThreadPoolExecutor {
         private volatile @Nullable Runnable task;
         private volatile @Nullable Duration delay;

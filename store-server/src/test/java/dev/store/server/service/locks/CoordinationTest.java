@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Elections, barriers and latches over the wire, on three nodes. */
+/** Tests elections, barriers and latches over gRPC on three nodes. */
 @Timeout(120)
 class CoordinationTest {
     @TempDir
@@ -182,8 +182,8 @@ class CoordinationTest {
         LockCaller a = caller(0, "a");
         Pending<EnterBarrierResponse> waiting = enter(a, 2);
 
-        // The party may not have come in yet.
-        TestCluster.await("the party is in", () -> keysOf(a) == 1);
+        // The party may not have entered yet.
+        TestCluster.await("the party has entered", () -> keysOf(a) == 1);
         a.endLease();
 
         assertThat(waiting.failure().code()).isEqualTo(ErrorCode.LOCK_LOST);
@@ -197,7 +197,7 @@ class CoordinationTest {
     void partiesThatDoNotAgreeOnTheirNumberAreToldBoth() {
         LockCaller a = caller(0, "a");
         Pending<EnterBarrierResponse> waiting = enter(a, 2);
-        TestCluster.await("the party is in", () -> keysOf(a) == 1);
+        TestCluster.await("the party has entered", () -> keysOf(a) == 1);
 
         StoreException refused = enter(caller(1, "b"), 4).failure();
 
@@ -206,7 +206,7 @@ class CoordinationTest {
         assertThat(enter(caller(1, "b"), 0).failure()).hasMessageContaining("parties: 0 (expected: 1 to 1000)");
         assertThat(waiting.isDone()).isFalse();
         waiting.cancel();
-        TestCluster.await("the party is out", () -> keysOf(a) == 0);
+        TestCluster.await("the party has left", () -> keysOf(a) == 0);
     }
 
     private Pending<EnterBarrierResponse> enter(LockCaller caller, int parties) {
@@ -314,7 +314,7 @@ class CoordinationTest {
                 .failure();
 
         assertThat(late.code()).isEqualTo(ErrorCode.WAIT_TIMEOUT);
-        assertThat(late).hasMessageContaining("2 countdowns are still to come after 0 ms");
+        assertThat(late).hasMessageContaining("2 countdowns remain after 0 ms");
     }
 
     private void createLatch(int count) {
@@ -344,7 +344,7 @@ class CoordinationTest {
         return GrpcErrors.fromGrpc(catchThrowable(call::run));
     }
 
-    /** Follows the holder of the lock. */
+    /** Observes the holder of the lock. */
     private final class Observer implements ClientResponseObserver<ObserveLockRequest, ObserveLockResponse> {
         private final LinkedBlockingQueue<ObserveLockResponse> seen = new LinkedBlockingQueue<>();
         private @org.jspecify.annotations.Nullable ClientCallStreamObserver<ObserveLockRequest> call;

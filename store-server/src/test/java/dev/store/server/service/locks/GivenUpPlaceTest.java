@@ -34,8 +34,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Whoever stops waiting is gone, however it stops. Each client here holds another lock all the time, so that its lease goes on
- * and nothing is mended by its end.
+ * Tests that a client leaves the queue however it stops waiting. Each client holds another lock throughout, so that its
+ * lease stays alive and lease expiry cannot hide a leaked entry.
  */
 @Timeout(120)
 class GivenUpPlaceTest {
@@ -55,13 +55,13 @@ class GivenUpPlaceTest {
         String direct = cluster.node(0).clientEndpoint();
         door = Forwarder.to(Integer.parseInt(direct.substring(direct.lastIndexOf(':') + 1)));
         other = StoreClient.connect(direct);
-        // Its first member can hang; the second is the same one by another way.
+        // The first endpoint can hang. The second is the same member by another route.
         mine = StoreClient.builder()
                 .endpoints(List.of(door.endpoint(), direct))
                 .inOrder()
                 .timeout(Duration.ofSeconds(2))
                 .build();
-        // On a busy machine the first connection takes longer than a call may.
+        // On a busy machine, the first connection takes longer than the call timeout.
         TestCluster.await("connected", () -> !isFailure(mine.locks().lock("beside")));
     }
 
@@ -84,7 +84,7 @@ class GivenUpPlaceTest {
     }
 
     private static void awaitQueue(String name, int holders, int waiters) {
-        TestCluster.await(name + ": " + holders + " hold it, " + waiters + " wait", () -> {
+        TestCluster.await(name + ": " + holders + " holders, " + waiters + " waiters", () -> {
             LockState state = other.locks().describe(name).join();
             return state.holders().size() == holders && state.waiters().size() == waiters;
         });
@@ -198,7 +198,7 @@ class GivenUpPlaceTest {
             held.close();
             door.hang(false);
             awaitQueue(name, 0, 0);
-            held.unlock().join(); // It is free, as was asked for.
+            held.unlock().join(); // The lock is free, as requested.
         }
     }
 
@@ -244,7 +244,7 @@ class GivenUpPlaceTest {
         outer.close();
         assertThat(locks.verify(outer.name(), outer.token()).join()).isFalse();
         assertThat(code(outer.unlock())).isEqualTo(ErrorCode.LOCK_NOT_HELD);
-        // The same owner may ask again at once.
+        // The same owner can lock again at once.
         locks.lock(spec).join().unlock().join();
     }
 
@@ -304,7 +304,7 @@ class GivenUpPlaceTest {
                 passed++;
                 CompletableFuture.allOf(first.leave(), second.leave()).join();
             }
-            // However fast the machine is, the limit stays near the moment that matters.
+            // Adapt the timeout so that it stays close to the race, whatever the speed of the machine.
             limitMs = Math.max(20, firstIn ? limitMs - 5 : limitMs + 10);
         }
         assertThat(passed).as("rounds in which both passed, of 40").isBetween(1, 40);

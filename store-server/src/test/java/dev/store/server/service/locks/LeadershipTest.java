@@ -72,7 +72,7 @@ class LeadershipTest {
             TestCluster.await(
                     "the second waits",
                     () -> one.locks().describe("e").join().waiters().size() == 1);
-            TestCluster.await("at work", () -> held.get() != null);
+            TestCluster.await("the leader's task is running", () -> held.get() != null);
             one.leases().revoke(Objects.requireNonNull(held.get()).leaseId()).join();
             TestCluster.await("the second leads", second::leads);
         }

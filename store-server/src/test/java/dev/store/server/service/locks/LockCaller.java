@@ -21,7 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Asks one node for locks, as one owner under one lease. */
+/** A test client that requests locks from one node, as one owner with one lease. */
 final class LockCaller {
     static final long LONG_WAIT_MS = 60_000;
 
@@ -35,7 +35,7 @@ final class LockCaller {
         this.leaseId = leaseId;
     }
 
-    /** An owner with a lease of its own that lives for long. */
+    /** An owner with a new long-lived lease. */
     static LockCaller at(Node node, String owner) {
         return at(node, owner, 120_000);
     }
@@ -104,7 +104,7 @@ final class LockCaller {
         return LocksGrpc.newBlockingStub(node.channel()).withDeadlineAfter(Duration.ofSeconds(60));
     }
 
-    /** A call under way. */
+    /** A call in flight. */
     static final class Pending<R> {
         private final ClientCall<?, R> call;
         private final CompletableFuture<R> answer = new CompletableFuture<>();
@@ -139,14 +139,14 @@ final class LockCaller {
             } catch (ExecutionException e) {
                 throw GrpcErrors.fromGrpc(e);
             } catch (InterruptedException | TimeoutException e) {
-                throw new AssertionError("no answer within 60 s", e);
+                throw new AssertionError("no response within 60 s", e);
             }
         }
 
         StoreException failure() {
             try {
                 R value = get();
-                throw new AssertionError("an answer (expected: an error): " + value);
+                throw new AssertionError("a response (expected: an error): " + value);
             } catch (StoreException e) {
                 return e;
             }

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The Java client's locks against three real nodes. */
+/** Tests the Java lock client against three real nodes. */
 @Timeout(120)
 class LockClientTest {
     @RegisterExtension
@@ -92,7 +92,7 @@ class LockClientTest {
         a.unlock().join();
         b.unlock().join();
 
-        TestCluster.await("the lease has ended", () -> ofOtherTests.containsAll(leaseIds()));
+        TestCluster.await("the lease is gone", () -> ofOtherTests.containsAll(leaseIds()));
     }
 
     private Set<Long> leaseIds() {
@@ -121,7 +121,7 @@ class LockClientTest {
 
     private void awaitWaiters(int count) {
         TestCluster.await(
-                count + " wait", () -> locks.describe("l").join().waiters().size() == count);
+                count + " waiters", () -> locks.describe("l").join().waiters().size() == count);
     }
 
     @Test
@@ -197,7 +197,7 @@ class LockClientTest {
         String shown = "";
         while (!shown.equals(value)) {
             Optional<Holder> next = seen.poll(60, TimeUnit.SECONDS);
-            assertThat(next).as("told of " + value).isNotNull();
+            assertThat(next).as("notification of " + value).isNotNull();
             shown = next.map(holder -> holder.value().utf8()).orElse("");
         }
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Locks while leaders change and members stop. */
+/** Tests locks while leaders change and members stop. */
 @Timeout(120)
 class LockLeaderChangeTest {
     private static final String LOCK = "lock";
@@ -117,13 +117,13 @@ class LockLeaderChangeTest {
                         .namespace(SHARED.namespace())
                         .inOrder()
                         .build()) {
-            // Its lease goes on, so that nothing is mended by the end of it.
+            // Keep the lease alive, so that its expiry cannot hide a leaked entry.
             client.locks().lock(LockSpec.shared("kept")).join();
             var tried = client.locks()
                     .tryLock(LockSpec.exclusive(LOCK).owner("gone").atMost(Duration.ofSeconds(1)));
             awaitWaiters(cluster.follower(), 1);
 
-            // The client does not hear that the member stops, and asks another one when its time is over.
+            // The client does not notice that the member stops, and contacts another one after its timeout.
             door.hang(true);
             CompletableFuture<Void> stopped = CompletableFuture.runAsync(stopping::stop);
 
@@ -144,6 +144,6 @@ class LockLeaderChangeTest {
     }
 
     private static void awaitWaiters(Node node, int count) {
-        TestCluster.await(count + " wait", () -> waiters(node).size() == count);
+        TestCluster.await(count + " waiters", () -> waiters(node).size() == count);
     }
 }

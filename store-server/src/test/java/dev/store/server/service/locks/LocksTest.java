@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Locks over the wire, on three nodes. */
+/** Tests exclusive locks over gRPC on three nodes. */
 @Timeout(120)
 class LocksTest {
     @TempDir
@@ -179,7 +179,7 @@ class LocksTest {
         Pending<LockResponse> newer = a.movedTo(cluster.node(1)).lock(lock);
         awaitAttached(a);
 
-        // The end of the older call leaves the place alone.
+        // Canceling the older call does not affect the queue position.
         older.cancel();
         assertThat(describe().getWaiterCount()).isEqualTo(1);
         holder.unlock(lock, token);
@@ -228,7 +228,7 @@ class LocksTest {
         StoreException late = b.send(b.request(lock).setWaitMs(100)).failure();
 
         assertThat(late.code()).isEqualTo(ErrorCode.WAIT_TIMEOUT);
-        assertThat(late).hasMessageContaining("within 100 ms").hasMessageContaining("\"a\" under token " + token);
+        assertThat(late).hasMessageContaining("within 100 ms").hasMessageContaining("\"a\" with token " + token);
         assertThat(late.details()).containsEntry("holder_owner", "a");
         assertThat(describe().getWaiterCount()).isZero();
     }
@@ -306,7 +306,7 @@ class LocksTest {
     void leaseOfItsOwnIsKeptAliveWhileTheCallWaitsAndEndsWithUnlock() {
         LockCaller a = LockCaller.at(cluster.node(0), "a", 5_000);
         a.lock(lock).get();
-        // The lease of the holder ends only after the one of the waiter would have.
+        // The holder's lease expires later than the waiter's would without renewal.
         Pending<LockResponse> waiting = Pending.of(
                 cluster.node(1),
                 dev.store.api.v1.LocksGrpc.getLockMethod(),
@@ -324,7 +324,7 @@ class LocksTest {
                         .setLeaseId(held.getLeaseId())
                         .build());
 
-        TestCluster.await("the lease has ended", () -> cluster.leader().server().replica().leases().stream()
+        TestCluster.await("the lease is gone", () -> cluster.leader().server().replica().leases().stream()
                 .noneMatch(lease -> lease.id() == held.getLeaseId()));
     }
 
@@ -444,15 +444,15 @@ class LocksTest {
     }
 
     private void awaitWaiters(int count) {
-        TestCluster.await(count + " wait", () -> describe().getWaiterCount() == count);
+        TestCluster.await(count + " waiters", () -> describe().getWaiterCount() == count);
     }
 
-    /** Waits until a second call of a caller speaks for its place. */
+    /** Waits until a caller's second call owns its queue entry. */
     private void awaitAttached(LockCaller caller) {
         Node leader = cluster.leader();
         ByteString key =
                 dev.store.raft.keyspace.Scope.records("").key(LockAsk.ownerKey(lock, caller.leaseId, caller.owner));
-        TestCluster.await("the newer call speaks", () -> {
+        TestCluster.await("the newer call owns the entry", () -> {
             try (var view = leader.server()
                     .replica()
                     .read(dev.store.api.v1.ReadOptions.getDefaultInstance(), java.time.Duration.ofSeconds(10))

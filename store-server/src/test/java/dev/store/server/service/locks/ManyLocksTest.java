@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** One client holds many permits or locks. */
+/** Tests one client that holds many permits or locks. */
 class ManyLocksTest extends OneNode {
     private static final Duration TTL = Duration.ofMinutes(5);
     private static final int BATCH = 200;

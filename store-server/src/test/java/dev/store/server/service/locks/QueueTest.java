@@ -19,13 +19,13 @@ import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 import org.junit.jupiter.api.Test;
 
-/** The queues in memory, against the rule said plainly. */
+/** Tests the in-memory lock queues against a simple reference model. */
 class QueueTest {
     private static final LockId LOCK = new LockId("default", "lock");
 
     /**
-     * Random entries come, go and change; the view is told of each change. After each, exactly those are woken who hold by
-     * the rule and were not woken before, and those who are gone.
+     * Adds, removes and changes random entries, and applies each change to the view. After each change, exactly those
+     * waiters must be woken whose entries were newly granted according to the model, or removed.
      */
     @Property(tries = 300, seed = "18", shrinking = ShrinkingMode.OFF)
     void exactlyThoseAreWokenWhomAChangeHasServed(@ForAll long seed) {
@@ -44,7 +44,7 @@ class QueueTest {
                 LockQueue queue = semaphore ? permits : random.nextBoolean() ? LockQueue.EXCLUSIVE : LockQueue.SHARED;
                 boolean early = random.nextBoolean();
                 if (early) {
-                    // The answer to the command may come before the view has applied it.
+                    // The result of the command may arrive before the view has applied it.
                     waiting.put(token, view.await(LOCK, token));
                     assertThat(waiting.get(token)).isNotDone();
                 }
@@ -117,7 +117,7 @@ class QueueTest {
 
     private static void reload(QueueView view, Map<Long, LockQueue> entries, long revision) {
         view.loading();
-        // In the order of keys, in which the queues follow one another.
+        // Load in key order, which groups the entries by queue.
         for (LockQueue.Kind kind : LockQueue.Kind.values()) {
             entries.forEach((token, queue) -> {
                 if (queue.kind() == kind) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Locks that several hold at a time, over the wire, on three nodes. */
+/** Tests shared locks and semaphores over gRPC on three nodes. */
 @Timeout(120)
 class SharedLocksTest {
     @TempDir
@@ -144,7 +144,7 @@ class SharedLocksTest {
 
         StoreException refused = a.lock(lock).failure();
         assertThat(refused.code()).isEqualTo(ErrorCode.LOCK_MISMATCH);
-        assertThat(refused).hasMessageContaining("by owner \"a\", who has a place already for a shared lock");
+        assertThat(refused).hasMessageContaining("by owner \"a\", which is already in the queue for a shared lock");
     }
 
     private DescribeLockResponse describe() {
@@ -153,6 +153,6 @@ class SharedLocksTest {
     }
 
     private void awaitWaiters(int count) {
-        TestCluster.await(count + " wait", () -> describe().getWaiterCount() == count);
+        TestCluster.await(count + " waiters", () -> describe().getWaiterCount() == count);
     }
 }

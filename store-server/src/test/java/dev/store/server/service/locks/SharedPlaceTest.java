@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two calls of one owner share its place in the queue. */
+/** Tests two calls of one owner that share a queue position. */
 @Timeout(120)
 class SharedPlaceTest {
     private static final String LOCK = "lock";
@@ -31,7 +31,7 @@ class SharedPlaceTest {
             LockCaller owner = LockCaller.at(late, "owner");
             Pending<LockResponse> waits = owner.lock(LOCK);
             TestCluster.await(
-                    "one waits",
+                    "one waiter",
                     () -> LockCaller.stub(leader)
                                     .describeLock(DescribeLockRequest.newBuilder()
                                             .setName(LOCK)
@@ -39,7 +39,7 @@ class SharedPlaceTest {
                                     .getWaiterCount()
                             == 1);
 
-            // The member of the call that waits hears of the grant only after the other call has had it.
+            // The waiting call's member learns of the grant only after the other call has received it.
             cluster.cutOff(late, true);
             holder.unlock(LOCK, before);
             LockResponse tried = owner.movedTo(leader).attempt(LOCK).get();

@@ -14,7 +14,7 @@ import dev.store.server.core.records.RecordView;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What the views of locks and barriers say that they need. */
+/** Tests the memory estimates of the views of locks and barriers. */
 class ViewMemoryOfLocksTest {
     private final QueueView queues = new QueueView();
     private final GatherView gatherings = new GatherView();

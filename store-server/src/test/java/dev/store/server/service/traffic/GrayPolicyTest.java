@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Gray releases of policies, as the Java client and those who ask for explanations see them. */
+/** Tests canary releases of traffic policies, as seen by the Java client and by {@code explain}. */
 @Timeout(120)
 class GrayPolicyTest {
     private static final String ENTRY = "store.traffic/shop";
@@ -122,7 +122,7 @@ class GrayPolicyTest {
         TestCluster.awaitServed("the views are loaded", () -> explained("one"));
 
         assertThat(explained("one").getNotesList())
-                .contains("version 1 is in a gray release, which chooses this caller");
+                .contains("version 1 is in a canary release, which selects this caller");
         assertThat(explained("other").getVersion()).isZero();
     }
 

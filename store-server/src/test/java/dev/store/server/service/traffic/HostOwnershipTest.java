@@ -61,7 +61,7 @@ class HostOwnershipTest extends OneNode {
                 .setContent(ByteString.copyFromUtf8("routes: [{matches: [" + matches + "]}]"));
     }
 
-    /** Each test has a namespace of its own. */
+    /** Each test uses a separate namespace. */
     private String namespace() {
         return "test-" + Integer.toHexString(name().hashCode());
     }

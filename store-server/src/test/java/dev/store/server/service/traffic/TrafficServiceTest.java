@@ -194,6 +194,7 @@ class TrafficServiceTest extends OneNode {
 
         assertThat(explained.getNotesList())
                 .containsExactly(
-                        "tls mutual: callers show certificates, and instances one for a or b: not by the Java client");
+                        "tls mutual: callers present certificates, and instances present a certificate"
+                                + " for a or b; not applied by the Java client");
     }
 }

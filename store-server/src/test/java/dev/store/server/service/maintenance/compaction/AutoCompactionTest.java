@@ -145,7 +145,7 @@ class AutoCompactionTest {
         long ahead = keyspace.putAt(wallMs + 30 * 24 * HOUR);
         AutoCompaction job = started();
         job.run();
-        // Its stamp does not fall.
+        // Revision timestamps never decrease.
         long next = keyspace.putAt(wallMs + 30 * 24 * HOUR);
         pass(Duration.ofMinutes(30));
         job.run();

@@ -16,7 +16,7 @@ import dev.store.raft.v1.LogBatch;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The product's keyspace on disk, whose revisions are made at times that a test chooses. */
+/** A real on-disk keyspace whose revisions get timestamps that the test chooses. */
 final class StampedKeyspace implements AutoCloseable {
     private final Path folder;
     private StoredKeyspace keyspace;
@@ -26,7 +26,7 @@ final class StampedKeyspace implements AutoCloseable {
         this.keyspace = open(folder);
     }
 
-    /** Makes one revision, and answers its number. */
+    /** Creates one revision, and returns its number. */
     long putAt(long wallTimeMs) {
         ByteString bytes = ByteString.copyFromUtf8("k");
         apply(
@@ -45,7 +45,7 @@ final class StampedKeyspace implements AutoCloseable {
                         .build());
     }
 
-    /** Closes and opens it, as a restart of the process does. */
+    /** Closes and reopens the keyspace, as a process restart does. */
     void restart() {
         keyspace.close();
         keyspace = open(folder);
