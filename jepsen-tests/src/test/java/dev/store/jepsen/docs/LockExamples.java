@@ -20,25 +20,25 @@ final class LockExamples {
 
     /** Runs the example. */
     static void run(StoreClient store) throws Exception {
-        LockClient locks = store.locks(); // its locks share a lease
+        LockClient locks = store.locks(); // all locks of this client share a lease
         locks.holding(LockSpec.exclusive("jobs/nightly"), lock -> export()); // interrupted when the lock is lost
         try (HeldLock lock = locks.lock("jobs/nightly").join()) {
             store.kv()
                     .txn(Op.txn().requireLock(lock.name(), lock.token()).then(Op.put("total", "7")))
                     .join();
         }
-        locks.tryLock("jobs/nightly").join(); // Optional, empty if somebody holds it
+        locks.tryLock("jobs/nightly").join(); // an empty Optional if the lock is held
         locks.lock(LockSpec.permit("exports", 3).atMost(Duration.ofSeconds(30))).join();
         HeldLock leader = locks.campaign("scheduler", Bytes.of("10.0.0.7:9000")).join();
         leader.proclaim(Bytes.of("10.0.0.7:9001")).join();
         workUntil(leader.lost());
         Leadership always =
-                locks.lead("scheduler", Bytes.of("10.0.0.7:9000"), lock -> schedule(lock)); // after losses too
+                locks.lead("scheduler", Bytes.of("10.0.0.7:9000"), lock -> schedule(lock)); // campaigns again
         locks.observe("scheduler", now -> System.out.println(now));
-        Barrier barrier = locks.barrier("phase", 3); // enter(), work, leave(), round after round
+        Barrier barrier = locks.barrier("phase", 3); // each round: enter(), work, leave()
         Latch latch = locks.latch("ready");
         latch.create(1).join();
-        latch.countDown().join(); // await() waits until none is left
+        latch.countDown().join(); // await() blocks until the count is zero
         latch.delete().join();
         always.close();
         Objects.requireNonNull(barrier, "barrier");

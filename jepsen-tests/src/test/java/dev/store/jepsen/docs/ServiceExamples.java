@@ -39,9 +39,9 @@ final class ServiceExamples {
                 .join(); // kept alive until me.close()
 
         try (ServiceBalancer payments = store.services()
-                .lastKnown(folder) // starts also while the whole cluster is down
+                .lastKnown(folder) // starts from this cache if the cluster is down
                 .balancer("payments", BalancerOptions.of(Balancing.PEAK_EWMA).inZone("eu-1a", "eu-1"))) {
-            payments.call(instance -> pay(instance.address(), instance.port())); // what throws is soon left out
+            payments.call(instance -> pay(instance.address(), instance.port())); // repeated exceptions eject an instance
         }
 
         NameResolverRegistry.getDefaultRegistry().register(new StoreNameResolverProvider(store));
@@ -68,7 +68,7 @@ final class ServiceExamples {
                 ServiceBalancer payments = store.services().balancer("payments", BalancerOptions.DEFAULT)) {
             DescribedCall order = DescribedCall.of("POST", "/orders/7").header("x-customer", "beta");
             Answer answer = payments.call(order, attempt -> {
-                Answer given = send(attempt.instance(), attempt.timeout()); // perhaps again, elsewhere
+                Answer given = send(attempt.instance(), attempt.timeout()); // a retry may pick another instance
                 attempt.answered(given.status());
                 return given;
             });

@@ -44,7 +44,7 @@ public final class AccountRules {
                     PrintableText.of(name),
                     "a name that does not start with any of " + String.join(" ", RESERVED)
                             + "; for a Kubernetes service account, add a rule to access.providers instead"
-                                    + " of a user");
+                            + " of a user");
         }
     }
 
@@ -120,7 +120,10 @@ public final class AccountRules {
                                 names.getSpan().getStart().size(),
                                 names.getSpan().getEnd().size());
                     case KIND_NOT_SET ->
-                        throw invalid("grant.names", "empty", "a name, a prefix or a span; omit the field to match all names");
+                        throw invalid(
+                                "grant.names",
+                                "empty",
+                                "a name, a prefix or a span; omit the field to match all names");
                 };
         if (longest > Limits.KEY_BYTES) {
             throw new StoreException(
@@ -145,7 +148,8 @@ public final class AccountRules {
     /** Returns a {@code USER_NOT_FOUND} error. */
     public static StoreException noUser(String name) {
         return new StoreException(
-                ErrorCode.USER_NOT_FOUND, "user: " + PrintableText.of(name) + " not found (expected: an existing user)");
+                ErrorCode.USER_NOT_FOUND,
+                "user: " + PrintableText.of(name) + " not found (expected: an existing user)");
     }
 
     /** Returns a {@code ROLE_NOT_FOUND} error. */
@@ -165,7 +169,8 @@ public final class AccountRules {
     /** Returns a {@code TOKEN_NOT_FOUND} error. */
     public static StoreException noToken(String name) {
         return new StoreException(
-                ErrorCode.TOKEN_NOT_FOUND, "token: " + PrintableText.of(name) + " not found (expected: an existing token)");
+                ErrorCode.TOKEN_NOT_FOUND,
+                "token: " + PrintableText.of(name) + " not found (expected: an existing token)");
     }
 
     /** Returns an {@code INVALID_ARGUMENT} error for a field. */

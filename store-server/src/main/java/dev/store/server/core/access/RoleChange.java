@@ -37,7 +37,9 @@ public record RoleChange(String name, boolean create, UnaryOperator<List<Grant>>
             for (Grant grant : remove) {
                 if (!after.remove(grant)) {
                     throw AccountRules.invalid(
-                            "remove_grants", "a grant that the role does not have", "grants exactly as they were added");
+                            "remove_grants",
+                            "a grant that the role does not have",
+                            "grants exactly as they were added");
                 }
             }
             for (Grant grant : add) {

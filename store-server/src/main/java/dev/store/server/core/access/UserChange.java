@@ -35,7 +35,8 @@ public record UserChange(
         Stored<AccessUserRecord> found = draft.user(name);
         if (create && found != null) {
             throw new StoreException(
-                    ErrorCode.USER_EXISTS, "user: " + PrintableText.of(name) + " already exists (expected: another name)");
+                    ErrorCode.USER_EXISTS,
+                    "user: " + PrintableText.of(name) + " already exists (expected: another name)");
         }
         if (!create && found == null) {
             throw AccountRules.noUser(name);

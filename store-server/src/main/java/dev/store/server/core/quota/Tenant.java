@@ -154,8 +154,9 @@ final class Tenant {
         if (more > 0 && !isWithin(used + more, most)) {
             throw new StoreException(
                     ErrorCode.QUOTA_EXCEEDED,
-                    what + " of namespace \"" + namespace + "\": " + used + " used and " + more + " more requested (expected: at most "
-                            + most + "; delete some, or ask an administrator to raise the quota)",
+                    what + " of namespace \"" + namespace + "\": " + used + " used and " + more
+                            + " more requested (expected: at most " + most
+                            + "; delete some, or ask an administrator to raise the quota)",
                     Map.of("limit", String.valueOf(most), "used", String.valueOf(used)),
                     null);
         }

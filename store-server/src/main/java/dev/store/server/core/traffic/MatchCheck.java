@@ -74,7 +74,10 @@ final class MatchCheck {
         conditions +=
                 1 + match.getMethodsCount() + match.getHostsCount() + match.getHeadersCount() + match.getQueryCount();
         if (conditions > Limits.TRAFFIC_CONDITIONS && before <= Limits.TRAFFIC_CONDITIONS) {
-            problems.add(path, "too many conditions in the policy (expected: at most " + Limits.TRAFFIC_CONDITIONS + " conditions)");
+            problems.add(
+                    path,
+                    "too many conditions in the policy (expected: at most " + Limits.TRAFFIC_CONDITIONS
+                            + " conditions)");
         }
     }
 
@@ -122,7 +125,8 @@ final class MatchCheck {
             RegexText.compile(regex);
         } catch (PatternSyntaxException e) {
             problems.add(
-                    path, PrintableText.of(regex) + ": " + e.getDescription() + " (expected: an RE2 regular expression)");
+                    path,
+                    PrintableText.of(regex) + ": " + e.getDescription() + " (expected: an RE2 regular expression)");
         }
     }
 

@@ -161,7 +161,9 @@ final class PolicyCheck {
     private void redirect(String path, TrafficRoute route) {
         TrafficRedirect redirect = route.getRedirect();
         if (route.getTargetsCount() > 0 || route.hasRewrite() || route.hasMirror()) {
-            problems.add(path + ".redirect", "cannot be combined with targets, rewrite or mirror (expected: redirect alone)");
+            problems.add(
+                    path + ".redirect",
+                    "cannot be combined with targets, rewrite or mirror (expected: redirect alone)");
         }
         if (redirect.getHost().isEmpty() && redirect.getPath().isEmpty() && !redirect.getHttps()) {
             problems.add(path + ".redirect", "has no destination (expected: host, path or https)");
@@ -238,7 +240,7 @@ final class PolicyCheck {
                         path,
                         PrintableText.of(name)
                                 + " (expected: a name in a certificate, such as payments.example.com or"
-                                        + " spiffe://example.com/payments)");
+                                + " spiffe://example.com/payments)");
             }
             once(path, name, names);
         }

@@ -163,7 +163,8 @@ final class PolicyReader {
             // Ambiguous: either a list item that lacks its dash, or an item that is called "name".
             problems.add(
                     path,
-                    "the key name is ambiguous here (expected: a list, each item with a dash: - name: " + name.asText() + ")");
+                    "the key name is ambiguous here (expected: a list, each item with a dash: - name: " + name.asText()
+                            + ")");
             return;
         }
         for (Map.Entry<String, JsonNode> entry : value.properties()) {
@@ -215,8 +216,7 @@ final class PolicyReader {
         }
         String text = (asWritten ? value : WrittenScalar.typed(value)).asText();
         if (text.length() > LONGEST || text.chars().anyMatch(c -> Character.isISOControl(c) || isHalf((char) c))) {
-            problems.add(
-                    path, shown(value) + " (expected: at most " + LONGEST + " printable characters)");
+            problems.add(path, shown(value) + " (expected: at most " + LONGEST + " printable characters)");
             return null;
         }
         return text;

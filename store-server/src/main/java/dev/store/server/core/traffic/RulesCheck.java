@@ -73,7 +73,8 @@ final class RulesCheck {
             if (!CONDITIONS.contains(on) && !HTTP_STATUS.matcher(on).matches()) {
                 problems.add(
                         path + ".on[" + i + "]",
-                        PrintableText.of(on) + " (expected: a gRPC status such as unavailable, an HTTP status such as 503 or"
+                        PrintableText.of(on)
+                                + " (expected: a gRPC status such as unavailable, an HTTP status such as 503 or"
                                 + " 5xx, connect-failure or reset" + near(on, CONDITIONS) + ")");
             }
         }

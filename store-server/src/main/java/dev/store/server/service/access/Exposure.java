@@ -50,10 +50,9 @@ final class Exposure implements Runnable {
             return problems;
         }
         if (mode.get() != AccessMode.ACCESS_MODE_ENFORCE) {
-            problems.add(
-                    "OPEN: any client that can reach " + ports
-                            + " can read and write all data (expected: enforced access control; run store"
-                                    + " access mode enforce)");
+            problems.add("OPEN: any client that can reach " + ports
+                    + " can read and write all data (expected: enforced access control; run store"
+                    + " access mode enforce)");
         }
         if (tls == TlsMode.OFF) {
             problems.add("NOT ENCRYPTED: passwords, tokens and data are sent in plain text to " + ports

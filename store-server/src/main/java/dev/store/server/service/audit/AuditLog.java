@@ -60,7 +60,9 @@ final class AuditLog implements AutoCloseable {
             return Optional.empty();
         }
         return Optional.of("audit: " + count + " lines were lost"
-                + (why == null ? " because they arrived faster than they could be written" : ", the file cannot be written: " + why));
+                + (why == null
+                        ? " because they arrived faster than they could be written"
+                        : ", the file cannot be written: " + why));
     }
 
     private void run() {

@@ -71,7 +71,10 @@ public final class ConfigModule implements ServerModule {
             versions += state.record().getNewestVersion();
         }
         figures.gauge("store_config_entries", "Number of configuration entries, excluding deleted ones.", entries)
-                .gauge("store_config_versions", "Sum of the newest version numbers of all configuration entries.", versions);
+                .gauge(
+                        "store_config_versions",
+                        "Sum of the newest version numbers of all configuration entries.",
+                        versions);
         subscriptions.measure(figures);
     }
 

@@ -52,8 +52,7 @@ final class ConfigReads {
         Instance instance = Instance.NOBODY;
         if (request.hasSeenBy()) {
             if (request.getVersion() != 0) {
-                throw ConfigRequests.invalid(
-                        "version", String.valueOf(request.getVersion()), "0 when seen_by is set");
+                throw ConfigRequests.invalid("version", String.valueOf(request.getVersion()), "0 when seen_by is set");
             }
             ConfigRequests.instance(request.getSeenBy());
             instance = Instance.of(request.getSeenBy(), caller.address());

@@ -139,8 +139,7 @@ final class Content {
                         .limit(2)
                         .anyMatch(line -> line.indexOf('\u00A0') >= 0);
         return unseen
-                ? new Malformed(
-                        reason.getMessage() + "; found a no-break space (U+00A0)", reason.line, reason.column)
+                ? new Malformed(reason.getMessage() + "; found a no-break space (U+00A0)", reason.line, reason.column)
                 : reason;
     }
 
@@ -154,7 +153,9 @@ final class Content {
         int at = text.indexOf('\0');
         if (at >= 0) {
             throw new Malformed(
-                    "contains a NUL character; if it was saved as UTF-16, convert it to UTF-8", line(text, at), column(text, at));
+                    "contains a NUL character; if it was saved as UTF-16, convert it to UTF-8",
+                    line(text, at),
+                    column(text, at));
         }
     }
 

@@ -75,7 +75,7 @@ final class DryRun {
         if (outcome.getDiffBytes().size() > maxBytes) {
             outcome.setDiff("@@ " + outcome.getDiffBytes().size()
                     + " bytes of diff do not fit into this response; repeat the dry run with this entry"
-                            + " alone @@\n");
+                    + " alone @@\n");
         }
         return outcome.build();
     }

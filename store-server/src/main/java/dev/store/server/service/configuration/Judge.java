@@ -106,7 +106,7 @@ final class Judge {
                     ErrorCode.SCHEMA_VIOLATED,
                     "type of " + name + ": " + Content.typeName(type)
                             + " (expected: json, single-document yaml, toml or properties, because the"
-                                    + " entry has a schema)",
+                            + " entry has a schema)",
                     Map.of("path", "", "reason", "type " + Content.typeName(type)),
                     null);
         }

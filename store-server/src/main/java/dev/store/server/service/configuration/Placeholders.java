@@ -100,7 +100,7 @@ final class Placeholders {
         if (written == null) {
             throw unresolved("placeholder: ${" + reference + "} in " + way.get(way.size() - 1)
                     + ": its value cannot be inserted safely at this position (expected: the placeholder"
-                            + " in double quotes)");
+                    + " in double quotes)");
         }
         return written;
     }

@@ -40,7 +40,9 @@ final class Rollback implements Mutations.Change<ConfigPublishResponse> {
         ConfigEntry old = stored.version(name, request.getToVersion());
         if (old.getDeleted()) {
             throw ConfigRequests.invalid(
-                    "to_version", String.valueOf(request.getToVersion()), "a version with content; this version is a deletion");
+                    "to_version",
+                    String.valueOf(request.getToVersion()),
+                    "a version with content; this version is a deletion");
         }
         return old;
     }

@@ -165,7 +165,7 @@ final class SchemaChanges {
                 "content of " + first.getKey().getGroup() + "/" + first.getKey().getName() + " version "
                         + first.getVersion() + " at \"" + first.getPath() + "\": " + first.getReason() + more
                         + " (expected: existing content that satisfies the schema; use a dry run to list"
-                                + " all violations, or force to attach it anyway)",
+                        + " all violations, or force to attach it anyway)",
                 Map.of("path", first.getPath(), "reason", first.getReason()),
                 null);
     }
@@ -215,7 +215,8 @@ final class SchemaChanges {
                 if (bytes > Limits.RESULT_BYTES) {
                     throw new StoreException(
                             ErrorCode.RESULT_TOO_LARGE,
-                            "schemas: more than " + Limits.RESULT_BYTES + " bytes (expected: fewer; list one group at a time)");
+                            "schemas: more than " + Limits.RESULT_BYTES
+                                    + " bytes (expected: fewer; list one group at a time)");
                 }
                 response.addSchemas(shape);
             }

@@ -125,10 +125,12 @@ final class Subscriptions implements ConfigView.Listener {
             running += subscriber.receipts(false);
             failed += subscriber.receipts(true);
         }
-        String help =
-                "Number of subscribed entries on this member, by the result that the subscriber last"
-                        + " acknowledged.";
-        figures.gauge("store_config_subscribers", "Number of configuration subscribers connected to this member.", all.size())
+        String help = "Number of subscribed entries on this member, by the result that the subscriber last"
+                + " acknowledged.";
+        figures.gauge(
+                        "store_config_subscribers",
+                        "Number of configuration subscribers connected to this member.",
+                        all.size())
                 .gauge("store_config_receipts", help, running, "result", "running")
                 .gauge("store_config_receipts", help, failed, "result", "failed");
     }

@@ -45,7 +45,8 @@ final class CheckRequests {
                 throw invalid(field + ".name", "\"heartbeat\"", "another name; this one is reserved");
             }
             if (!names.add(check.getName())) {
-                throw invalid(field + ".name", shown(check.getName()), "a name that is unique among the instance's checks");
+                throw invalid(
+                        field + ".name", shown(check.getName()), "a name that is unique among the instance's checks");
             }
             between(field + ".initial", check.getInitialValue(), 0, 3);
             InstanceRequests.adapterFields(field + ".adapter_fields", check.getAdapterFieldsMap());

@@ -33,7 +33,8 @@ final class CheckRules {
                 throw InstanceRequests.invalid(
                         "instance.address",
                         instance.getAddress(),
-                        "an address within checks.allowed, " + settings.allowed() + ", because the instance has an active check");
+                        "an address within checks.allowed, " + settings.allowed()
+                                + ", because the instance has an active check");
             }
         }
     }

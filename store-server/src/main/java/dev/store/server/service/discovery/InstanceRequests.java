@@ -141,7 +141,8 @@ final class InstanceRequests {
             nameOrEmpty(field + ".name", port.getName());
             between(field + ".number", port.getNumber(), 1, 65_535);
             if (!names.add(port.getName())) {
-                throw invalid(field + ".name", shown(port.getName()), "a name that is unique among the instance's ports");
+                throw invalid(
+                        field + ".name", shown(port.getName()), "a name that is unique among the instance's ports");
             }
             String protocol = port.getProtocol();
             boolean valid = protocol.length() <= PROTOCOL_CHARACTERS;

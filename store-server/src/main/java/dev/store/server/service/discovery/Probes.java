@@ -83,8 +83,8 @@ final class Probes {
 
     private CompletableFuture<Result> probe(ActiveCheck check, InetAddress address) {
         if (!allows(address)) {
-            return CompletableFuture.completedFuture(Result.critical(
-                    "address " + address.getHostAddress() + " is not within checks.allowed"));
+            return CompletableFuture.completedFuture(
+                    Result.critical("address " + address.getHostAddress() + " is not within checks.allowed"));
         }
         return connect(check, new InetSocketAddress(address, check.port()))
                 .orTimeout(check.timeoutMs(), TimeUnit.MILLISECONDS)

@@ -175,8 +175,7 @@ final class Reaper {
             underWay.remove(outage);
             if (failure == null && result.getTxn().getSucceeded()) {
                 LOG.info(
-                        "removed an instance that was critical for too long: namespace={} instance={}"
-                                + " revision={}",
+                        "removed an instance that was critical for too long: namespace={} instance={}" + " revision={}",
                         outage.namespace,
                         key,
                         result.getRevision());

@@ -166,7 +166,8 @@ record Selection(List<LiveInstance> instances, boolean local, boolean more) {
             throw new StoreException(
                     ErrorCode.RESULT_TOO_LARGE,
                     "instances of service " + service.name() + ": " + size + " bytes (expected: at most "
-                            + Limits.RESOLVE_BYTES + "; set a limit, and continue after the last instance of each page)");
+                            + Limits.RESOLVE_BYTES
+                            + "; set a limit, and continue after the last instance of each page)");
         }
         EncodedInstances bytes =
                 new EncodedInstances(ResolveResponse.INSTANCES_FIELD_NUMBER, 64 + 256 * instances.size());

@@ -170,7 +170,10 @@ final class ServiceView implements RecordView {
                 .gauge("store_instances", help, instances[0], "status", "passing")
                 .gauge("store_instances", help, instances[1], "status", "warning")
                 .gauge("store_instances", help, instances[2], "status", "critical")
-                .gauge("store_instances_draining", "Number of draining instances, which get no new traffic.", instances[3]);
+                .gauge(
+                        "store_instances_draining",
+                        "Number of draining instances, which get no new traffic.",
+                        instances[3]);
     }
 
     @Override

@@ -52,7 +52,8 @@ public final class RangeStreams {
         stream.listen();
         if (!permits.tryAcquire()) {
             throw new StoreException(
-                    ErrorCode.OVERLOADED, "open streamed ranges: " + MAX_STREAMS + " (expected: fewer; try again later)");
+                    ErrorCode.OVERLOADED,
+                    "open streamed ranges: " + MAX_STREAMS + " (expected: fewer; try again later)");
         }
         var unused = stream.ended().whenComplete((done, failure) -> permits.release());
         var unusedToo = opened(request).whenComplete((view, failure) -> {

@@ -78,7 +78,8 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
             String number = RecordKey.parts(other.get().getKey(), 2).get(1);
             fail(new StoreException(
                     ErrorCode.LOCK_MISMATCH,
-                    "parties: " + party.parties() + " (expected: " + number + ", as requested by the other parties of barrier \""
+                    "parties: " + party.parties() + " (expected: " + number
+                            + ", as requested by the other parties of barrier \""
                             + party.barrier().name() + "\")"));
         } else {
             awaitClosed(result.getRevision());

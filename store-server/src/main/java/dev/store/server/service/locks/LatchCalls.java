@@ -144,6 +144,7 @@ final class LatchCalls {
     static StoreException notFound(LockId id) {
         return new StoreException(
                 ErrorCode.LATCH_NOT_FOUND,
-                "latch \"" + id.name() + "\" not found (expected: an existing latch in namespace " + id.namespace() + ")");
+                "latch \"" + id.name() + "\" not found (expected: an existing latch in namespace " + id.namespace()
+                        + ")");
     }
 }

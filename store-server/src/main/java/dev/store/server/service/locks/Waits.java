@@ -59,6 +59,7 @@ final class Waits {
     }
 
     static StoreException stopping() {
-        return new StoreException(ErrorCode.NOT_READY, "the member is stopping; retry at another member, the queue position is kept");
+        return new StoreException(
+                ErrorCode.NOT_READY, "the member is stopping; retry at another member, the queue position is kept");
     }
 }

@@ -86,7 +86,8 @@ final class Destinations {
             notes.add("no instance of " + name(name, subset) + " gets calls" + (weight > 0 ? FAIL : ""));
         }
         if (service.isProtected()) {
-            notes.add("too many instances of " + name + " are unhealthy: all of them get calls until enough have recovered");
+            notes.add("too many instances of " + name
+                    + " are unhealthy: all of them get calls until enough have recovered");
         }
         serving.stream()
                 .map(InstanceState::getInstance)

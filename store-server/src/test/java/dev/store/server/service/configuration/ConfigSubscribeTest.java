@@ -195,7 +195,8 @@ class ConfigSubscribeTest {
             TestCluster.await("two is gone", () -> receipts(asked).getReceiptsCount() == 1);
             cluster.nodes().get(1).stop();
             TestCluster.await(
-                    "n2 is reported as unresponsive", () -> receipts(asked).getSilentMembersList().equals(java.util.List.of("n2")));
+                    "n2 is reported as unresponsive",
+                    () -> receipts(asked).getSilentMembersList().equals(java.util.List.of("n2")));
         }
     }
 

@@ -99,7 +99,8 @@ final class WireSubscriber implements AutoCloseable {
     }
 
     WireSubscriber awaitInStep() {
-        TestCluster.await("the end-of-snapshot marker", () -> messages().stream().anyMatch(ConfigSubscribeResponse::getInStep));
+        TestCluster.await(
+                "the end-of-snapshot marker", () -> messages().stream().anyMatch(ConfigSubscribeResponse::getInStep));
         return this;
     }
 

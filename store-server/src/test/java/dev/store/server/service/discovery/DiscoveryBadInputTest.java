@@ -46,7 +46,9 @@ class DiscoveryBadInputTest {
                 wrong(good().setWeight(6_553_501), "instance.weight: 6553501"),
                 wrong(good().addPorts(port("x", 0)), "instance.ports[1].number: 0 (expected: 1 to 65535)"),
                 wrong(good().addPorts(port("x", 65_536)), "instance.ports[1].number: 65536"),
-                wrong(good().addPorts(port("http", 1)), "instance.ports[1].name: \"http\" (expected: a name that is unique"),
+                wrong(
+                        good().addPorts(port("http", 1)),
+                        "instance.ports[1].name: \"http\" (expected: a name that is unique"),
                 wrong(
                         good().addPorts(port("x", 1).toBuilder().setProtocol("HTTP")),
                         "instance.ports[1].protocol: \"HTTP\""),
@@ -136,8 +138,9 @@ class DiscoveryBadInputTest {
         CheckRules off = new CheckRules(new ChecksSettings(false, List.of()));
 
         assertThatThrownBy(() -> off.check(active))
-                .hasMessageContaining("instance.checks[0]: \"c\" is an active check (expected: a reported check, because"
-                        + " checks.enabled is off");
+                .hasMessageContaining(
+                        "instance.checks[0]: \"c\" is an active check (expected: a reported check, because"
+                                + " checks.enabled is off");
         off.check(good().addChecks(reported("r")).build());
     }
 

@@ -70,7 +70,8 @@ final class ServiceWatcher implements StreamObserver<WatchServicesResponse>, Aut
 
     /** Waits for the end-of-snapshot marker, and returns its revision. */
     long awaitComplete() {
-        await("the end-of-snapshot marker", watcher -> watcher.messages.stream().anyMatch(WatchServicesResponse::getComplete));
+        await("the end-of-snapshot marker", watcher -> watcher.messages.stream()
+                .anyMatch(WatchServicesResponse::getComplete));
         return messages().stream()
                 .filter(WatchServicesResponse::getComplete)
                 .findFirst()

@@ -193,8 +193,7 @@ class TrafficServiceTest extends OneNode {
                         .build());
 
         assertThat(explained.getNotesList())
-                .containsExactly(
-                        "tls mutual: callers present certificates, and instances present a certificate"
-                                + " for a or b; not applied by the Java client");
+                .containsExactly("tls mutual: callers present certificates, and instances present a certificate"
+                        + " for a or b; not applied by the Java client");
     }
 }
