@@ -41,7 +41,8 @@ final class ServiceExamples {
         try (ServiceBalancer payments = store.services()
                 .lastKnown(folder) // starts from this cache if the cluster is down
                 .balancer("payments", BalancerOptions.of(Balancing.PEAK_EWMA).inZone("eu-1a", "eu-1"))) {
-            payments.call(instance -> pay(instance.address(), instance.port())); // repeated exceptions eject an instance
+            payments.call(
+                    instance -> pay(instance.address(), instance.port())); // repeated exceptions eject an instance
         }
 
         NameResolverRegistry.getDefaultRegistry().register(new StoreNameResolverProvider(store));

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the records of users, roles, tokens and logins. Each node has one instance. */
 public final class Accounts {
-    /** Only writes to the same user or role conflict. */
+    /** The limit on attempts. Conflicts are rare, because only writes to the same user or role conflict. */
     private static final int ATTEMPTS = 20;
 
     /** How many times the feature level is polled. */
@@ -110,9 +110,9 @@ public final class Accounts {
     }
 
     /**
-     * What follows from a draft.
+     * The command that a draft produces.
      *
-     * @param known the result if there is nothing to change
+     * @param known the result, if there is nothing to change and no command is needed
      */
     private record Planned(Command command, @Nullable CommandResult known) {}
 
@@ -148,8 +148,8 @@ public final class Accounts {
         if (looks == 0) {
             throw new StoreException(
                     ErrorCode.NOT_READY,
-                    "some members do not know users and rights (expected: all of them with this version; see \"store"
-                            + " status\")");
+                    "some members do not support access control (expected: all members upgraded to this"
+                            + " version; see \"store status\")");
         }
         // A new feature level takes effect with the next log entry, and an idle cluster writes none.
         return records.commit(RecordCommand.by(JOB).build()).thenComposeAsync(done -> demandLevel(looks - 1), LATER);

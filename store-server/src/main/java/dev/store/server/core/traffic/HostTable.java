@@ -157,7 +157,7 @@ public final class HostTable {
         return found;
     }
 
-    /** The id of the service that gets a request; null if the proxy answers 404. */
+    /** The id of the service that gets a request; null if the proxy responds with 404. */
     public @Nullable String find(String authority, String path) {
         String spelled = authority.replaceFirst("\\.(:[^:]*)?$", "$1");
         String normal = RequestPaths.normalize(path);

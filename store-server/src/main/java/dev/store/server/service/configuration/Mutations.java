@@ -76,7 +76,7 @@ final class Mutations {
                 () -> new StoreException(
                         ErrorCode.OVERLOADED,
                         "attempts: " + MAX_ATTEMPTS
-                                + " (expected: fewer changes of the same entries at the same time)"));
+                                + " (expected: fewer concurrent writes to the same entries; try again)"));
     }
 
     /** Completes when this member's views show a revision, or when the wait for that has timed out. */

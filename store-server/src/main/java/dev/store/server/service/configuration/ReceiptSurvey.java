@@ -34,10 +34,10 @@ final class ReceiptSurvey extends ConfigPeerGrpc.ConfigPeerImplBase {
     private final Duration patience;
 
     /**
-     * Makes the survey, which also is the service that the others ask.
+     * Creates the collector, which also serves the requests of other members.
      *
-     * @param others the way to the member at a client endpoint
-     * @param patience how long a member may take to answer
+     * @param others opens a channel to the member at a client endpoint
+     * @param patience the timeout for each member's response
      */
     ReceiptSurvey(
             Replica replica,
@@ -74,10 +74,10 @@ final class ReceiptSurvey extends ConfigPeerGrpc.ConfigPeerImplBase {
                 .build();
     }
 
-    /** The receipts of all members that answer, and the names of the others. */
+    /** The rollout status from all members that respond, and the names of those that do not. */
     CompletableFuture<ConfigReceiptsResponse> all(Caller caller, ConfigReceiptsRequest request, Headers headers) {
         EntryName name = ConfigRequests.entry(caller.namespace(), request.getKey());
-        // What was published before this call is known to all who answer it.
+        // Every member waits for this revision, so its status reflects all publications before this call.
         return records.fresh(ReadOptions.getDefaultInstance())
                 .thenCompose(revision -> all(name, request, revision, headers));
     }

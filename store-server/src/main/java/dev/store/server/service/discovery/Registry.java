@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class Registry {
     private static final SecureRandom IDS = new SecureRandom();
     private static final int TRIES = 5;
-    /** Detail of the error for a caller whose instance has been registered by another process. */
+    /** The error detail that tells a caller that another process has registered its instance. */
     private static final String REPLACED = "replaced";
 
     private final Replica replica;
@@ -68,12 +68,14 @@ final class Registry {
         return records;
     }
 
-    /** Registers an instance in place of the one that is there, and completes with the revision. */
+    /** Registers an instance, replacing any with the same key, and completes with the revision. */
     CompletableFuture<Long> register(Caller caller, RegisterRequest request) {
         return register(caller, request, 1);
     }
 
-    /** The first attempt uses this member's view as it is, so it concludes nothing without a command. */
+    /**
+     * The first attempt uses this member's possibly stale view, so it never reports a conflict or a no-op by itself.
+     */
     private CompletableFuture<Long> register(Caller caller, RegisterRequest request, int number) {
         InstanceKey key = InstanceKey.of(request.getInstance());
         RegisterCommand command = new RegisterCommand(caller, request, view);
@@ -91,7 +93,7 @@ final class Registry {
         if (conflict) {
             throw new StoreException(
                     ErrorCode.VERSION_CONFLICT,
-                    "if_mod_revision: " + request.getIfModRevision() + " (expected: the present revision of instance "
+                    "if_mod_revision: " + request.getIfModRevision() + " (expected: the current revision of instance "
                             + key + "; read it again)");
         }
         CompletableFuture<Set<Long>> renewed =
@@ -178,7 +180,9 @@ final class Registry {
         return removal(command, key);
     }
 
-    /** Deletes all records of an instance, and touches the service record to note the revision. */
+    /**
+     * Deletes all records of an instance, and touches the service record so that it has the revision of the removal.
+     */
     static RecordCommand removal(RecordCommand command, InstanceKey key) {
         return deleteRecords(command, key).touch(key.serviceRecord());
     }
@@ -250,7 +254,8 @@ final class Registry {
         if (!live.isOf(registration)) {
             throw new StoreException(
                     ErrorCode.INSTANCE_NOT_FOUND,
-                    "instance " + live.key() + " was registered by another process since (expected: by the caller)",
+                    "instance " + live.key()
+                            + " has since been registered by another process (expected: the caller's own registration)",
                     Map.of(REPLACED, "true"),
                     null);
         }
@@ -381,18 +386,18 @@ final class Registry {
         return new StoreException(
                 ErrorCode.OVERLOADED,
                 "instance " + key + " changed " + TRIES
-                        + " times while it was to be changed (expected: fewer writers)");
+                        + " times during this update (expected: fewer concurrent writers; try again)");
     }
 
     static StoreException unknown(InstanceKey key) {
         return new StoreException(
                 ErrorCode.INSTANCE_NOT_FOUND,
                 "instance: service \"" + key.service() + "\", node \"" + key.node() + "\", id \"" + key.id()
-                        + "\" (expected: a registered one)");
+                        + "\" (expected: a registered instance)");
     }
 
     static long newLease() {
-        // Positive and never 0; 62 random bits do not collide.
+        // Always positive. With 62 random bits, collisions are negligible.
         return (IDS.nextLong() >>> 2) + 1;
     }
 }

@@ -31,7 +31,9 @@ final class ServiceWatches implements KnownServices.Changes {
     private final AtomicInteger count = new AtomicInteger();
     private volatile boolean stopped;
 
-    /** @param executor runs the watches' turns; each stands in its queue at most once */
+    /**
+     * @param executor runs the send loops of watches; each watch is queued at most once
+     */
     ServiceWatches(Executor executor) {
         this.executor = executor;
         this.watches = new ChangeFanOut<>(executor, this::dispatch, this::dispatchAll);
@@ -61,7 +63,7 @@ final class ServiceWatches implements KnownServices.Changes {
         }
     }
 
-    /** Begins a watch for a call, once this member shows what the caller has seen already. */
+    /** Starts a watch once this member has reached the revision that the caller has already seen. */
     void open(Caller caller, WatchServicesRequest request, ServerCallStreamObserver<ByteString> call, Sources sources) {
         String namespace = caller.namespace();
         Requests.revision("at_least_revision", request.getAtLeastRevision());
@@ -101,7 +103,7 @@ final class ServiceWatches implements KnownServices.Changes {
                 watches.unsubscribe(place, watch);
                 return;
             }
-            // After joining, so that no change falls between.
+            // Start after subscribing, so that no change is missed in between.
             watch.start();
             if (stopped) {
                 watch.stop();
@@ -109,7 +111,7 @@ final class ServiceWatches implements KnownServices.Changes {
         });
     }
 
-    /** Ends all watches of this moment. */
+    /** Closes all current watches. */
     void endAll(StoreException cause) {
         watches.forEach(watch -> watch.fail(cause));
     }
@@ -118,16 +120,16 @@ final class ServiceWatches implements KnownServices.Changes {
         return count.get();
     }
 
-    /** Ends all watches, and those that still come. */
+    /** Closes all current and future watches. */
     void stop() {
         stopped = true;
         watches.forEach(ServiceWatch::stop);
     }
 
     /**
-     * What watches read.
+     * The data that watches read.
      *
-     * @param reached revision that the views show
+     * @param reached supplies the revision that the views have reached
      */
     record Sources(ServiceView view, Records records, LongSupplier reached, LongSupplier nanoClock) {
         Sources(ServiceView view, Records records, LongSupplier reached) {

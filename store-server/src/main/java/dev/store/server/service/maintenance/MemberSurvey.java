@@ -27,7 +27,7 @@ public final class MemberSurvey {
         this.figures = figures;
     }
 
-    /** The members in order of name. An unresponsive member is listed as unreachable, with the reason. */
+    /** The members, sorted by name. An unresponsive member is listed as unreachable, with the reason. */
     CompletableFuture<List<Member>> members() {
         ReplicaInfo info = replica.info();
         return ClusterSurvey.<StatusResponse>all(
@@ -77,7 +77,7 @@ public final class MemberSurvey {
             }
             long applied = status.getLog().getAppliedIndex();
             return member.setReachable(true)
-                    // A learner that has not applied its own admission yet believes that it is a follower.
+                    // A learner reports itself as a follower until it has applied its own admission.
                     .setRole(address.learner() ? MemberRole.MEMBER_ROLE_LEARNER : status.getRole())
                     .setAppliedIndex(applied)
                     .setLagEntries(Math.max(0, committed - applied))

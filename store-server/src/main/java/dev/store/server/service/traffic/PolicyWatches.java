@@ -25,7 +25,7 @@ final class PolicyWatches implements TrafficPolicies.Listener {
             .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
             .build();
 
-    /** With the empty name for all services. */
+    /** The key of a subscription. An empty service name means all services. */
     private record Place(String namespace, String service) {}
 
     private final TrafficPolicies policies;
@@ -62,9 +62,9 @@ final class PolicyWatches implements TrafficPolicies.Listener {
     }
 
     /**
-     * Begins a watch.
+     * Starts a watch.
      *
-     * @param services none means all
+     * @param services the services to watch; empty means all
      */
     void open(
             String namespace,
@@ -112,7 +112,7 @@ final class PolicyWatches implements TrafficPolicies.Listener {
                 leave(places, watch);
                 return;
             }
-            // After joining, so that no change falls between.
+            // Start after subscribing, so that no change is missed in between.
             watch.start();
             if (stopped) {
                 watch.fail(stopping());
@@ -128,12 +128,12 @@ final class PolicyWatches implements TrafficPolicies.Listener {
         return count.get();
     }
 
-    /** Ends all watches of this moment. */
+    /** Closes all current watches. */
     void endAll(StoreException cause) {
         watches.forEach(watch -> watch.fail(cause));
     }
 
-    /** Ends all watches, and those that still come. */
+    /** Closes all current and future watches. */
     void stop() {
         stopped = true;
         endAll(stopping());
