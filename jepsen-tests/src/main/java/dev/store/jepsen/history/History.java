@@ -1,5 +1,9 @@
 package dev.store.jepsen.history;
 
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.JsonSerializer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,6 +19,13 @@ import java.util.Map;
  * @param ops the lines, in order of their index
  */
 public record History(List<Op> ops) {
+    private static final Gson GSON = new GsonBuilder()
+            .disableHtmlEscaping()
+            .serializeNulls()
+            .registerTypeAdapter(
+                    Keyword.class, (JsonSerializer<Keyword>) (keyword, type, json) -> new JsonPrimitive(keyword.name()))
+            .create();
+
     public History {
         ops = List.copyOf(ops);
     }
@@ -65,7 +76,7 @@ public record History(List<Op> ops) {
                     ops.stream().map(op -> Edn.write(op.toMap())).toList());
             Files.write(
                     folder.resolve("history.json"),
-                    ops.stream().map(op -> Json.write(op.toMap())).toList());
+                    ops.stream().map(op -> GSON.toJson(op.toMap())).toList());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write the history to " + folder, e);
         }
