@@ -17,33 +17,34 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/** The command {@code jepsen campaign}. */
 @Command(
         name = "campaign",
         mixinStandardHelpOptions = true,
         description =
-                "Does runs of one workload under one fault, each on a fresh cluster, until so many faults have bitten.")
+                "Repeat one workload and fault on fresh clusters until enough faults have taken effect.")
 final class CampaignCommand implements Callable<Integer> {
     private static final int DEFAULT_SECONDS = 60;
 
     @Mixin
     private CellOptions options = new CellOptions();
 
-    @Option(names = "--workload", paramLabel = "NAME", description = "The traffic: register, set, …")
+    @Option(names = "--workload", paramLabel = "NAME", description = "The workload: register, set, …")
     private @Nullable String workload;
 
-    @Option(names = "--fault", paramLabel = "NAME", description = "What is done to it: kill-leader, power-all, …")
+    @Option(names = "--fault", paramLabel = "NAME", description = "The fault group: kill-leader, power-all, …")
     private @Nullable String fault;
 
-    @Option(names = "--bites", paramLabel = "N", description = "How many faults have to bite in all.")
+    @Option(names = "--bites", paramLabel = "N", description = "The number of faults that must take effect.")
     private @Nullable Integer bites;
 
-    @Option(names = "--time", paramLabel = "SECONDS", description = "How long each round is. Default: 60.")
+    @Option(names = "--time", paramLabel = "SECONDS", description = "The duration of each round. Default: 60.")
     private @Nullable Integer seconds;
 
     @Option(
             names = "--resume",
-            paramLabel = "FOLDER",
-            description = "Goes on with the campaign in this folder: rounds that showed nothing are done again.")
+            paramLabel = "DIR",
+            description = "Resume the campaign in this directory, and repeat its inconclusive rounds.")
     private @Nullable Path resume;
 
     @Override
@@ -68,19 +69,19 @@ final class CampaignCommand implements Callable<Integer> {
                 System.out);
         boolean enough = campaign.run(series);
         int exitCode = series.finish();
-        System.out.println(campaign.bites() + " faults have bitten (wanted: " + plan.bites() + ")");
+        System.out.println(campaign.bites() + " faults took effect (target: " + plan.bites() + ")");
         return exitCode == 0 && !enough ? Outcome.Status.INVALID_RUN.exitCode() : exitCode;
     }
 
     private CampaignPlan plan() {
         if (workload == null || fault == null || bites == null) {
             throw new IllegalArgumentException(
-                    "--workload, --fault and --bites: not all are there (expected: all three," + " or --resume)");
+                    "--workload, --fault or --bites is missing (expected: all three, or --resume)");
         }
         FaultGroup faults = FaultGroup.of(fault);
         if (bites < 1 || faults == FaultGroup.NONE) {
             throw new IllegalArgumentException(
-                    "--bites: " + bites + " of " + fault + " (expected: at least 1, of a fault that bites)");
+                    "--bites: " + bites + " of " + fault + " (expected: at least 1, with a fault other than none)");
         }
         CellOptions.requirePossible(WorkloadKind.of(workload), faults);
         int time = seconds == null ? DEFAULT_SECONDS : seconds;

@@ -12,41 +12,41 @@ import java.time.format.DateTimeFormatter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What all runs have in common. */
+/** The command-line options that all commands which start clusters share. */
 final class CellOptions {
     private static final int DEFAULT_NODES = 3;
 
-    @Option(names = "--nodes", paramLabel = "N", description = "Nodes of the cluster: 3 or 5. Default: 3.")
+    @Option(names = "--nodes", paramLabel = "N", description = "The cluster size: 3 or 5. Default: 3.")
     private @Nullable Integer nodes;
 
-    @Option(names = "--seed", paramLabel = "N", description = "Decides what is left to chance. Default: the time.")
+    @Option(names = "--seed", paramLabel = "N", description = "The random seed. Default: taken from the clock.")
     private @Nullable Long seed;
 
     @Option(
             names = "--output",
-            paramLabel = "FOLDER",
-            description = "Where the runs are kept. Default: target/jepsen in the checkout.")
+            paramLabel = "DIR",
+            description = "The directory for the results. Default: target/jepsen in the checkout.")
     private @Nullable Path output;
 
     @Option(
             names = "--keys",
             paramLabel = "N",
-            description = "Entries that the cluster begins with: made once, and copied by later runs. Default: 0.")
+            description = "The number of keys that the cluster starts with. Later runs reuse the data. Default: 0.")
     private long keys;
 
-    @Option(names = "--state-bytes", paramLabel = "N", description = "Bytes of their values together. Default: 0.")
+    @Option(names = "--state-bytes", paramLabel = "N", description = "The total size of their values. Default: 0.")
     private long stateBytes;
 
     @Option(
             names = "--clients",
             paramLabel = "N",
-            description = "Further clients, each with a connection and a watch of its own. Default: 0.")
+            description = "The number of additional clients, each with its own connection and watch. Default: 0.")
     private int clients;
 
-    @Option(names = "--loopback", description = "All nodes on 127.0.0.1, also where network namespaces could be had.")
+    @Option(names = "--loopback", description = "Run all nodes on 127.0.0.1, even if network namespaces are available.")
     private boolean loopback;
 
-    @Option(names = "--tls", description = "Nodes and clients speak TLS, with certificates made for the run.")
+    @Option(names = "--tls", description = "Use TLS for nodes and clients, with certificates created for the run.")
     private boolean tls;
 
     Size size() {
@@ -61,7 +61,7 @@ final class CellOptions {
         return nodes == null ? DEFAULT_NODES : nodes;
     }
 
-    /** For what is resumed: refuses what was decided otherwise when it began. */
+    /** With {@code --resume}, rejects options that differ from the saved plan. */
     void requireSame(int plannedNodes, long plannedSeed, boolean plannedLoopback) {
         Plans.same("--nodes", nodes, plannedNodes);
         Plans.same("--seed", seed, plannedSeed);
@@ -70,7 +70,7 @@ final class CellOptions {
             throw new IllegalArgumentException(size() + " (expected: none of these with --resume)");
         }
         if (tls) {
-            throw new IllegalArgumentException("--tls (expected: not with --resume, which goes on as it began)");
+            throw new IllegalArgumentException("--tls (expected: not with --resume, which uses the saved plan)");
         }
         if (output != null) {
             throw new IllegalArgumentException("--output: " + output + " (expected: none with --resume)");
@@ -91,24 +91,26 @@ final class CellOptions {
         return new Cell(workload, faults, seconds, nodes(), chosen, size(), tls);
     }
 
-    /** Says what cannot be done here, and refuses it if that is all of it. */
+    /**
+     * Rejects a fault group that is unusable with this workload or machine. For {@code all}, prints what is skipped.
+     */
     static void requirePossible(WorkloadKind workload, FaultGroup faults) {
         if (!workload.suits(faults)) {
             throw new IllegalArgumentException(
-                    "--fault: " + faults.word() + " (expected: another one, since the history of " + workload.word()
-                            + " cannot be judged under it; set and application can)");
+                    "--fault: " + faults.word() + " (expected: another fault; the history of " + workload.word()
+                            + " cannot be checked under this one, only those of set and application can)");
         }
         String obstacle = faults.obstacle();
         if (obstacle.isEmpty()) {
             return;
         }
         if (faults != FaultGroup.ALL || faults.faults().isEmpty()) {
-            throw new IllegalArgumentException("--fault: " + faults.word() + " cannot be done here: " + obstacle);
+            throw new IllegalArgumentException("--fault: " + faults.word() + " is not available on this machine: " + obstacle);
         }
-        System.out.println("some faults are left out: " + obstacle);
+        System.out.println("skipping some faults: " + obstacle);
     }
 
-    /** A folder for what is done now. */
+    /** A timestamped output directory. */
     Path folder(String name) {
         Path root = output == null ? Path.of(System.getProperty("store.home", "."), "target", "jepsen") : output;
         return root.resolve(

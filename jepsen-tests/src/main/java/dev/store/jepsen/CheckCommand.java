@@ -12,12 +12,13 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+/** The command {@code jepsen check}. */
 @Command(
         name = "check",
         mixinStandardHelpOptions = true,
-        description = "Judges a history that an earlier run has kept.")
+        description = "Run the checkers on a saved history.")
 final class CheckCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "HISTORY", description = "A history.edn.")
+    @Parameters(paramLabel = "HISTORY", description = "A history.edn file.")
     private Path file = Path.of("history.edn");
 
     @Override

@@ -4,11 +4,11 @@ import dev.store.jepsen.cluster.RigException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The command {@code jepsen}. */
+/** The entry point of {@code bin/jepsen}. */
 @Command(
         name = "jepsen",
         mixinStandardHelpOptions = true,
-        description = "Breaks real clusters of Store and checks what they promised.",
+        description = "Inject faults into real Store clusters and check that the guarantees hold.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             RunCommand.class,
@@ -21,11 +21,11 @@ import picocli.CommandLine.Command;
         },
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
-            "0:every promise was kept",
-            "1:a promise was broken",
-            "2:the arguments are wrong",
-            "3:the run shows nothing: thin traffic, a fault that did not bite, or a checker that came to no end",
-            "4:the rig failed"
+            "0:all guarantees held",
+            "1:a guarantee was violated",
+            "2:invalid arguments",
+            "3:inconclusive: too few operations, a fault without effect, or a checker that could not decide",
+            "4:the test harness failed"
         })
 public final class Jepsen {
     private static final int USAGE = 2;

@@ -22,10 +22,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/** The command {@code jepsen matrix}. */
 @Command(
         name = "matrix",
         mixinStandardHelpOptions = true,
-        description = "Does many runs, workloads by faults, and draws a page of all of them.")
+        description = "Run many combinations of workloads and faults, and write one report.")
 final class MatrixCommand implements Callable<Integer> {
     private static final Pattern ALL = Pattern.compile(".*");
     private static final Duration FOR_EVER = Duration.ofDays(365);
@@ -42,42 +43,41 @@ final class MatrixCommand implements Callable<Integer> {
     @Option(
             names = "--only",
             paramLabel = "REGEX",
-            description = "Only cells whose name workload:fault matches. Default: all.")
+            description = "Run only the cells whose name, workload:fault, matches. Default: all.")
     private @Nullable Pattern only;
 
-    @Option(names = "--time", paramLabel = "SECONDS", description = "How long each; the tier decides if not said.")
+    @Option(names = "--time", paramLabel = "SECONDS", description = "The duration of each run. Default: set by the tier.")
     private @Nullable Integer seconds;
 
     @Option(
             names = "--together",
             description =
-                    "All workloads of a fault share a cluster, each with a history of its own, until each fault of the"
-                            + " group has struck: a tenth of the time.")
+                    "Run all workloads of a fault group on one cluster, each with its own history, until"
+                            + " every fault of the group has been injected. Takes about a tenth of the time.")
     private boolean together;
 
     @Option(
             names = "--resume",
-            paramLabel = "FOLDER",
+            paramLabel = "DIR",
             description =
-                    "Goes on with the matrix in this folder: what is missing is done, and what showed nothing is done"
-                            + " again.")
+                    "Resume the matrix in this directory: execute missing runs and repeat inconclusive ones.")
     private @Nullable Path resume;
 
     @Option(
             names = "--renew",
-            description = "With --resume: also what an earlier build of Store did is done again, by the present one.")
+            description = "With --resume, also repeat the runs that tested an earlier build of Store.")
     private boolean renew;
 
     @Option(
             names = "--minutes",
             paramLabel = "N",
-            description = "After so many no further run begins, and --resume goes on. Default: until all are done.")
+            description = "Start no new run after this many minutes; continue later with --resume. Default: no limit.")
     private @Nullable Integer minutes;
 
     @Override
     public Integer call() {
         if (renew && resume == null) {
-            throw new IllegalArgumentException("--renew (expected: only with --resume FOLDER)");
+            throw new IllegalArgumentException("--renew (expected: only with --resume DIR)");
         }
         if (minutes != null && minutes < 1) {
             throw new IllegalArgumentException("--minutes: " + minutes + " (expected: at least 1)");
@@ -103,7 +103,7 @@ final class MatrixCommand implements Callable<Integer> {
         if (left == 0) {
             return exitCode;
         }
-        System.out.println(left + " of " + plan.cells().size() + " runs are left; go on with --resume " + folder);
+        System.out.println(left + " of " + plan.cells().size() + " runs remain; continue with --resume " + folder);
         return exitCode == 0 ? Outcome.Status.INVALID_RUN.exitCode() : exitCode;
     }
 
@@ -120,14 +120,14 @@ final class MatrixCommand implements Callable<Integer> {
                     continue;
                 }
                 if (!faults.obstacle().isEmpty() && faults != FaultGroup.ALL) {
-                    System.out.println(pair + " is left out: " + faults.obstacle());
+                    System.out.println(pair + " is skipped: " + faults.obstacle());
                     continue;
                 }
                 cells.add(options.cell(pair.workload(), faults, time, seed + i));
             }
         }
         if (cells.isEmpty()) {
-            throw new IllegalArgumentException("--only " + pattern + " (expected: a pattern that some cell matches)");
+            throw new IllegalArgumentException("--only " + pattern + " (expected: a pattern that matches at least one cell)");
         }
         return new MatrixPlan(
                 word(chosen), pattern.pattern(), time, options.nodes(), seed, !options.namespaces(), cells, together);

@@ -8,10 +8,11 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+/** The command {@code jepsen models}. */
 @Command(
         name = "models",
         mixinStandardHelpOptions = true,
-        description = "Holds locks, services, configuration and the Java client against models, seed after seed.")
+        description = "Run model-based tests of locks, services, configuration and the Java client with consecutive seeds.")
 final class ModelsCommand implements Callable<Integer> {
     private static final long SECONDS_A_MINUTE = 60;
 
@@ -19,26 +20,27 @@ final class ModelsCommand implements Callable<Integer> {
             names = "--only",
             paramLabel = "REGEX",
             defaultValue = ".*",
-            description = "Only the faces whose name matches.")
+            description = "Run only the models whose name matches.")
     private String only = ".*";
 
     @Option(
             names = "--minutes",
             paramLabel = "N",
             defaultValue = "1",
-            description = "How long each face is played; 0 for one seed. Default: ${DEFAULT-VALUE}.")
+            description = "How long each model runs; 0 runs one seed. Default: ${DEFAULT-VALUE}.")
     private long minutes;
 
     @Option(
             names = "--seed",
             paramLabel = "N",
-            description = "The first seed. Default: behind the last that was played.")
+            description = "The first seed. Default: the one after the last seed that was run.")
     private @Nullable Long seed;
 
     @Option(
             names = "--output",
-            paramLabel = "FOLDER",
-            description = "For the server, its log, and how far each face has come. Default: target/jepsen/models.")
+            paramLabel = "DIR",
+            description = "The directory for the server's data and log, and each model's next seed. Default:"
+                    + " target/jepsen/models.")
     private @Nullable Path output;
 
     @Override

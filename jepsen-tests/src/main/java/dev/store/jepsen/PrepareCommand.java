@@ -6,12 +6,13 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
+/** The command {@code jepsen prepare}. */
 @Command(
         name = "prepare",
         mixinStandardHelpOptions = true,
         description =
-                "Makes the state that runs with the same --nodes, --keys and --state-bytes begin with, if there is"
-                        + " none yet.")
+                "Create the initial data for runs with the same --nodes, --keys and --state-bytes,"
+                        + " unless it exists.")
 final class PrepareCommand implements Callable<Integer> {
     @Mixin
     private CellOptions options = new CellOptions();

@@ -14,10 +14,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/** The command {@code jepsen run}. */
 @Command(
         name = "run",
         mixinStandardHelpOptions = true,
-        description = "Starts a cluster, puts traffic on it, hurts it, and checks what it did.")
+        description = "Start a cluster, run a workload while injecting faults, and check the history.")
 final class RunCommand implements Callable<Integer> {
     @Mixin
     private CellOptions options = new CellOptions();
@@ -27,17 +28,17 @@ final class RunCommand implements Callable<Integer> {
             required = true,
             paramLabel = "NAME",
             split = ",",
-            description = "The traffic: register, set, … Several, with commas, share the cluster.")
+            description = "The workload: register, set, … Several workloads, separated by commas, share the cluster.")
     private List<String> workloads = List.of();
 
-    @Option(names = "--fault", required = true, paramLabel = "NAME", description = "What is done to it: kill, pause, …")
+    @Option(names = "--fault", required = true, paramLabel = "NAME", description = "The fault group: kill, pause, …")
     private String fault = "";
 
     @Option(
             names = "--time",
             paramLabel = "SECONDS",
             defaultValue = "30",
-            description = "How long. Default: ${DEFAULT-VALUE}.")
+            description = "The duration of the run. Default: ${DEFAULT-VALUE}.")
     private int seconds;
 
     @Override
@@ -53,7 +54,7 @@ final class RunCommand implements Callable<Integer> {
         Runner runner = new Runner(System.out, options.namespaces(), Tampering.NONE);
         runner.prepare();
         Path folder = options.folder(cells.get(0).name());
-        // One run fills the folder, several have a folder each in it.
+        // A single workload writes to the directory itself. Several workloads each get a subdirectory.
         List<Outcome> outcomes = runner.run(cells, cell -> cells.size() == 1 ? folder : folder.resolve(cell.name()));
         System.out.println(Page.write(
                 outcomes.stream()

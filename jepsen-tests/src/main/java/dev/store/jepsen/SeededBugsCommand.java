@@ -10,29 +10,30 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/** The command {@code jepsen seeded-bugs}. */
 @Command(
         name = "seeded-bugs",
         mixinStandardHelpOptions = true,
-        description = "Puts defects into the nodes, one after the other, and shows that each is found.")
+        description = "Seed known bugs into the product, one at a time, and check that each is detected.")
 final class SeededBugsCommand implements Callable<Integer> {
     @Mixin
     private CellOptions options = new CellOptions();
 
-    @Option(names = "--only", paramLabel = "REGEX", defaultValue = ".*", description = "Only those whose name matches.")
+    @Option(names = "--only", paramLabel = "REGEX", defaultValue = ".*", description = "Test only the bugs whose name matches.")
     private Pattern only = Pattern.compile(".*");
 
     @Option(
             names = "--time",
             paramLabel = "SECONDS",
             defaultValue = "20",
-            description = "How long each run is; some defects are given longer. Default: ${DEFAULT-VALUE}.")
+            description = "The duration of each run; some bugs get longer runs. Default: ${DEFAULT-VALUE}.")
     private int seconds;
 
     @Option(
             names = "--attempts",
             paramLabel = "N",
             defaultValue = "5",
-            description = "Runs, each with another seed, that a defect may need. Default: ${DEFAULT-VALUE}.")
+            description = "The maximum number of runs per bug, each with a new seed. Default: ${DEFAULT-VALUE}.")
     private int attempts;
 
     @Override

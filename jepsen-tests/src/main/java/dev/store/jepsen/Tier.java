@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** How much of the matrix is done. */
+/** The values of {@code --tier}: which cells of the test matrix run, for how long and with how many seeds. */
 enum Tier {
-    /** Some cells that find most: at most 12 minutes. */
+    /** The cells that find the most bugs. Takes at most 12 minutes. */
     QUICK(15, 1),
-    /** What operators do to a cluster while programs live on: with {@code --keys} and {@code --clients} at real size. */
+    /**
+     * Operator actions while applications keep running. Add {@code --keys} and {@code --clients} for a realistic size.
+     */
     OPERATIONS(60, 1),
     /** All workloads with all faults, once. */
     FULL(20, 1),
@@ -29,7 +31,7 @@ enum Tier {
         this.seeds = seeds;
     }
 
-    /** Workload and faults of a cell. */
+    /** The workload and fault group of a cell. */
     record Pair(WorkloadKind workload, FaultGroup faults) {
         @Override
         public String toString() {
@@ -86,7 +88,9 @@ enum Tier {
         return mixed(all);
     }
 
-    /** In an order in which whoever stops half way has had of each workload and of each fault as much as of the others. */
+    /**
+     * Interleaves the cells, so that a matrix that is interrupted has covered all workloads and faults about equally.
+     */
     private static List<Pair> mixed(List<Pair> all) {
         List<Pair> rest = new ArrayList<>(all);
         List<Pair> mixed = new ArrayList<>();

@@ -5,7 +5,7 @@ import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Takes the name of a tier in small letters. */
+/** Parses the name of a tier, ignoring case. */
 final class TierConverter implements ITypeConverter<Tier> {
     @Override
     public Tier convert(String word) {

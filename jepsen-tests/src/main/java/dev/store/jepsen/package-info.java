@@ -1,4 +1,4 @@
-/** Breaks real clusters and checks the histories they leave. */
+/** The {@code bin/jepsen} command line: Jepsen-style fault-injection tests of real clusters. */
 @NullMarked
 package dev.store.jepsen;
 

@@ -6,11 +6,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/** Waits for what a cluster is about to do, with a deadline; the one place of the rig that polls. */
+/** Waits for a condition with a deadline. All polling in the test harness goes through this class. */
 public final class Await {
     /**
-     * How long is waited for what comes within seconds on a quiet machine. It costs nothing when all is well, and a machine
-     * that is busy with something else must not look like a defect.
+     * The timeout for events that take seconds on an idle machine. It is generous because it costs nothing when the
+     * test passes, and an overloaded machine must not look like a bug.
      */
     public static final Duration PATIENCE = Duration.ofMinutes(5);
 
@@ -19,11 +19,11 @@ public final class Await {
     private Await() {}
 
     /**
-     * Asks until there is an answer.
+     * Polls until the probe returns a value.
      *
-     * @param what what is waited for, for the message
-     * @param probe the question; what it throws means "not yet", except for a RigException, which ends the waiting
-     * @throws RigException at the deadline, with the last reason
+     * @param what the awaited event, for the error message
+     * @param probe an exception from it means "not yet", except for a {@link RigException}, which aborts the wait
+     * @throws RigException at the deadline, with the probe's last exception as its cause
      */
     public static <T> T answer(Duration limit, String what, Supplier<Optional<T>> probe) {
         long deadline = System.nanoTime() + limit.toNanos();
@@ -45,10 +45,10 @@ public final class Await {
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         } while (System.nanoTime() < deadline);
-        throw new RigException(what + " did not come within " + limit + (last == null ? "" : ": " + last), last);
+        throw new RigException("waiting for " + what + " timed out after " + limit + (last == null ? "" : ": " + last), last);
     }
 
-    /** Lets time pass, for what is measured in time: how long a fault lasts, how far apart calls are. */
+    /** Sleeps for a fixed time, such as the duration of a fault or the interval between requests. */
     public static void pass(Duration time) {
         long end = System.nanoTime() + time.toNanos();
         for (long left = time.toNanos(); left > 0; left = end - System.nanoTime()) {
@@ -59,7 +59,7 @@ public final class Await {
         }
     }
 
-    /** Asks until it holds. */
+    /** Polls until the probe returns true. */
     public static void until(Duration limit, String what, Supplier<Boolean> probe) {
         answer(limit, what, () -> probe.get() ? Optional.of(true) : Optional.empty());
     }

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** A client of a cluster that is a process of its own, so that it can be killed or stopped: the command {@code store}. */
+/** A {@code store} command that runs as a separate client process, so that the nemesis can kill or pause it. */
 public final class ClientProcess implements AutoCloseable {
     private final Process process;
     private final File output;
@@ -21,20 +21,19 @@ public final class ClientProcess implements AutoCloseable {
         this.what = what;
     }
 
-    /** Starts it, with the arguments of the command; it knows the nodes of the cluster. Does not wait for anything. */
+    /** Starts the command with these arguments and the cluster's endpoints. Returns immediately. */
     public static ClientProcess start(Cluster cluster, String... arguments) {
         Path folder;
         try {
             folder = Files.createTempDirectory(cluster.folder(), "client-");
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot make a folder in " + cluster.folder(), e);
+            throw new UncheckedIOException("cannot create a directory in " + cluster.folder(), e);
         }
         StoreCommand command = cluster.command(folder);
         File output = command.newOutput();
         return new ClientProcess(command.start(output, arguments), output, "store " + String.join(" ", arguments));
     }
 
-    /** Its process id. */
     public long pid() {
         return process.pid();
     }
@@ -43,24 +42,24 @@ public final class ClientProcess implements AutoCloseable {
         return process.isAlive();
     }
 
-    /** SIGKILL; returns when the process is gone. */
+    /** Sends SIGKILL and waits for the process to exit. */
     public void kill() {
         process.destroyForcibly();
-        Await.until(Await.PATIENCE, "the end of " + this, () -> !process.isAlive());
+        Await.until(Await.PATIENCE, "the exit of " + this, () -> !process.isAlive());
     }
 
-    /** SIGSTOP; returns when all of its threads have stopped. */
+    /** Sends SIGSTOP and waits until all threads have stopped. */
     public void pause() {
         Spawner.signal(pid(), "STOP");
-        Await.until(Await.PATIENCE, "all threads of " + this + " stopped", () -> Spawner.isStopped(pid()));
+        Await.until(Await.PATIENCE, "all threads of " + this + " to stop", () -> Spawner.isStopped(pid()));
     }
 
-    /** SIGCONT. */
+    /** Sends SIGCONT. */
     public void resume() {
         Spawner.signal(pid(), "CONT");
     }
 
-    /** What it has printed so far, errors included; the last line may be a part of one. */
+    /** Returns the standard output and standard error so far. The last line may be incomplete. */
     public List<String> lines() {
         try {
             return Files.readString(output.toPath()).lines().toList();
@@ -69,21 +68,25 @@ public final class ClientProcess implements AutoCloseable {
         }
     }
 
-    /** Waits for something that it does before it is hurt; throws NoBiteException with what it printed if it does not. */
+    /**
+     * Waits until the client is ready for a fault to be injected.
+     *
+     * @throws NoBiteException with the client's output, if the client exits or the wait times out
+     */
     public void await(Duration limit, String what, Supplier<Boolean> done) {
         try {
             Await.until(limit, what + " by " + this, () -> {
                 if (!isRunning()) {
-                    throw new RigException(this + " ended with " + process.exitValue());
+                    throw new RigException(this + " exited with code " + process.exitValue());
                 }
                 return done.get();
             });
         } catch (RigException e) {
-            throw new NoBiteException(e.getMessage() + "; it printed: " + String.join("\n", lines()));
+            throw new NoBiteException(e.getMessage() + "; its output: " + String.join("\n", lines()));
         }
     }
 
-    /** Kills it if it runs. */
+    /** Kills the process if it is running. */
     @Override
     public void close() {
         process.destroyForcibly();

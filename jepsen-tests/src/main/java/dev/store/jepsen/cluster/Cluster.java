@@ -21,11 +21,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of node processes on loopback, under one temporary folder. Closing it kills every process and deletes the
- * folder, whatever state they are in.
+ * A cluster of node processes whose files are in one temporary directory. Closing the cluster kills every process,
+ * whatever its state, and deletes the directory.
  */
 public final class Cluster implements AutoCloseable {
-    /** A change of the membership waits until a new member has caught up. */
+    /** The timeout of membership changes, which wait for a new member to catch up. */
     private static final Duration CALL = Duration.ofSeconds(60);
 
     private static final int DISK_MIB = 1024;
@@ -44,19 +44,19 @@ public final class Cluster implements AutoCloseable {
         this.network = network;
     }
 
-    /** Nodes n1 to n<i>size</i> with these settings of store.yaml over the defaults; none of them is started. */
+    /** Creates nodes n1 to n<i>size</i> without starting them. The settings override the defaults in store.yaml. */
     public static Cluster create(int size, Map<String, String> settings) {
         return create(Layout.plain(size, settings));
     }
 
-    /** Nodes n1 to n<i>size</i>, none of them started. */
+    /** Creates the nodes of a layout without starting them. */
     public static Cluster create(Layout layout) {
         Path folder;
         try {
             folder = Files.createTempDirectory(
                     Leftovers.FOLDER + ProcessHandle.current().pid() + "-");
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot create a temporary folder", e);
+            throw new UncheckedIOException("cannot create a temporary directory", e);
         }
         Network network = layout.namespaces() ? Namespaces.create() : new Loopback();
         Cluster cluster = new Cluster(Distribution.find(), folder, layout, network);
@@ -71,7 +71,9 @@ public final class Cluster implements AutoCloseable {
         return cluster;
     }
 
-    /** Writes the addresses of members into the settings of nodes, from their next start on. */
+    /**
+     * Writes the addresses of {@code members} into the settings of {@code readers}. Takes effect at their next start.
+     */
     private static void nameMembers(List<Node> members, List<Node> readers) {
         String list = members.stream()
                 .map(node -> node.name() + "=" + node.memberRaftEndpoint() + "/" + node.memberClientEndpoint())
@@ -82,12 +84,12 @@ public final class Cluster implements AutoCloseable {
         });
     }
 
-    /** Such a cluster, started, with a leader and all nodes caught up. */
+    /** Creates and starts a cluster, and waits until it has a leader and all nodes have caught up. */
     public static Cluster start(int size, Map<String, String> settings) {
         return start(Layout.plain(size, settings));
     }
 
-    /** Such a cluster, started, with a leader and all nodes caught up. */
+    /** Creates and starts a cluster, and waits until it has a leader and all nodes have caught up. */
     public static Cluster start(Layout layout) {
         Cluster cluster = create(layout);
         try {
@@ -107,60 +109,59 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    /** The folder of everything. */
+    /** The directory that contains all files of the cluster. */
     public Path folder() {
         return folder;
     }
 
-    /** The network, if it is one that can be cut. */
+    /** The network namespaces, or empty if the cluster is on loopback and cannot be partitioned. */
     public Optional<Namespaces> namespaces() {
         return network instanceof Namespaces cuttable ? Optional.of(cuttable) : Optional.empty();
     }
 
-    /** All nodes, running or not, in the order in which they were made. */
+    /** All nodes, running or not, in creation order. */
     public List<Node> nodes() {
         return List.copyOf(nodes.values());
     }
 
-    /** The nodes whose process lives and is not paused. */
+    /** The nodes that are running and not paused. */
     public List<Node> live() {
         return nodes.values().stream()
                 .filter(node -> node.isRunning() && !node.isPaused())
                 .toList();
     }
 
-    /** A node by name. */
     public Node node(String name) {
         return Optional.ofNullable(nodes.get(name))
                 .orElseThrow(() -> new RigException("no node " + name + " (expected: one of " + nodes.keySet() + ")"));
     }
 
-    /** Client endpoints of all nodes, as {@code STORE_ENDPOINTS} has them. */
+    /** The client endpoints of all nodes, in the format of {@code STORE_ENDPOINTS}. */
     public String endpoints() {
         return nodes.values().stream().map(Node::clientEndpoint).collect(Collectors.joining(","));
     }
 
-    /** The command line, for this cluster; what it prints is kept in a folder. */
+    /** The {@code store} command, configured for this cluster. Its output is saved in the given directory. */
     public StoreCommand command(Path where) {
         Encryption encryption = Encryption.of(nodes().get(0));
         return new StoreCommand(Distribution.find(), where, Encryption.environment(encryption, endpoints()));
     }
 
-    /** A further node that is to join: with a folder of its own, not started and not yet a member. */
+    /** Creates a node that will join the cluster. It is not started and is not a member yet. */
     public Node newJoiner(String name) {
         Node node = newNode(name);
         node.joinAnew();
         return node;
     }
 
-    /** Forgets a node here after it was removed from the membership. */
+    /** Closes a node and drops it from this object. Call this after removing the node from the membership. */
     public void forget(Node node) {
         node.close();
         nodes.remove(node.name());
         network.leave(node.name());
     }
 
-    /** Gives stopped nodes other addresses, and writes these into the settings of all nodes, from their next start on. */
+    /** Gives stopped nodes new addresses, and writes these into the settings of all nodes for their next start. */
     public void readdress(List<Node> stopped) {
         for (Node node : stopped) {
             Place place = network.move(node.name());
@@ -173,8 +174,8 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Copies of stopped nodes with their data folders, at addresses of their own, as when the images of machines are
-     * started once more. They are no part of this cluster; none of them is started.
+     * Clones stopped nodes with their data directories and gives the clones new addresses, as if a machine image were
+     * booted a second time. The clones are not started and do not belong to this cluster.
      */
     public Copies copy(List<Node> stopped) {
         Copies copies = new Copies(network, folder.resolve("copies"));
@@ -188,23 +189,23 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    /** Waits for a leader that a majority of the live nodes follows, itself included. */
+    /** Waits for a leader that a majority of the live nodes recognizes, counting the leader itself. */
     public Node awaitLeader(Duration limit) {
         return Await.answer(limit, "a leader of " + live(), this::agreedLeader);
     }
 
-    /** The present leader. */
+    /** The current leader. Waits if there is none. */
     public Node leader() {
         return awaitLeader(Await.PATIENCE);
     }
 
-    /** Live nodes that do not lead. */
+    /** The live nodes other than the leader. */
     public List<Node> followers() {
         Node leader = leader();
         return live().stream().filter(node -> node != leader).toList();
     }
 
-    /** Waits until every live node knows the leader and has applied everything that the leader has. */
+    /** Waits until every live node knows the leader and has reached the leader's revision. */
     public void awaitReady(Duration limit) {
         Node leader = awaitLeader(limit);
         long revision = leader.client().status().getHeader().getRevision();
@@ -214,7 +215,7 @@ public final class Cluster implements AutoCloseable {
         // A founding member that starts late may join as a replacement, and votes only when that is complete.
         Await.until(
                 limit,
-                "the end of all replacements",
+                "the completion of all member replacements",
                 () -> leader.client().status().getMembersBeingReplacedCount() == 0);
     }
 
@@ -231,7 +232,7 @@ public final class Cluster implements AutoCloseable {
         addLearner(leader(), node);
     }
 
-    /** Has one member add a started node as a learner. */
+    /** Asks the member {@code asked} to add a started node as a learner. */
     public void addLearner(Node asked, Node node) {
         asked.client()
                 .cluster(CALL)
@@ -242,7 +243,7 @@ public final class Cluster implements AutoCloseable {
                         .build());
     }
 
-    /** Makes a learner a voter. */
+    /** Promotes a learner to a voter. */
     public void promote(Node node) {
         leader().client()
                 .cluster(CALL)
@@ -256,7 +257,7 @@ public final class Cluster implements AutoCloseable {
                 .remove(RemoveRequest.newBuilder().setName(node.name()).build());
     }
 
-    /** Copies configurations and logs, not data, to where people find them after a failure. */
+    /** Copies the settings and logs of all nodes, but not their data, for diagnosis after a failure. */
     public void keepLogs(Path target) {
         for (Node node : nodes.values()) {
             keep(node.log(), target.resolve(node.name() + ".log"));
@@ -278,7 +279,7 @@ public final class Cluster implements AutoCloseable {
 
     private Node newNode(String name) {
         if (nodes.containsKey(name)) {
-            throw new RigException("there is a node " + name + " already");
+            throw new RigException("node " + name + " already exists");
         }
         Path home = folder.resolve(name);
         Place place = network.place(name);
@@ -291,7 +292,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     private int diskMib() {
-        // Twice the state: a snapshot that comes in lies beside the data that it replaces.
+        // Room for extra copies of the state: an incoming snapshot is stored next to the data that it replaces.
         return layout.state() == null ? DISK_MIB : DISK_MIB + 3 * layout.state().mib();
     }
 
@@ -299,7 +300,7 @@ public final class Cluster implements AutoCloseable {
         try {
             Files.createDirectories(home);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot make " + home, e);
+            throw new UncheckedIOException("cannot create " + home, e);
         }
         if (layout.shims() && shim == null) {
             shim = Shim.build(folder);
@@ -322,7 +323,7 @@ public final class Cluster implements AutoCloseable {
             try {
                 StatusResponse status = node.client().status();
                 if (status.getLeader().isEmpty() && status.getRole() == MemberRole.MEMBER_ROLE_LEARNER) {
-                    // It waits to be added, and has no say yet.
+                    // The node is waiting to be added, so it does not count yet.
                     voters--;
                 }
                 votes.merge(status.getLeader(), 1, Integer::sum);
@@ -330,7 +331,7 @@ public final class Cluster implements AutoCloseable {
                     leading.add(node.name());
                 }
             } catch (io.grpc.StatusRuntimeException e) {
-                // It is starting, or was just killed: no vote.
+                // The node is starting or was just killed, so it supports no leader.
             }
         }
         int all = voters;
@@ -346,7 +347,7 @@ public final class Cluster implements AutoCloseable {
                 Files.createDirectories(target.getParent());
                 Files.copy(source, target, StandardCopyOption.REPLACE_EXISTING);
             } catch (IOException e) {
-                throw new UncheckedIOException("cannot keep " + source, e);
+                throw new UncheckedIOException("cannot copy " + source, e);
             }
         }
     }

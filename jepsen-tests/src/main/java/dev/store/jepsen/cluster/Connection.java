@@ -4,7 +4,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** One TCP connection through a {@link Link}, which can be delayed, reset or silenced without affecting the others. */
+/** One TCP connection through a {@link Link}. It can be delayed, reset or blackholed without affecting the others. */
 public final class Connection {
     private final Socket client;
     private final Runnable reset;
@@ -33,7 +33,7 @@ public final class Connection {
         dead = true;
     }
 
-    /** Counts bytes that were read from one end, and returns by how many nanoseconds they are to be delayed. */
+    /** Counts bytes that were read from one end, and returns their delay in nanoseconds. */
     long carry(Socket from, int count) {
         if (!from.equals(client)) {
             return 0;

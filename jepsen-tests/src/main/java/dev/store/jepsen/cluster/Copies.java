@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Nodes on copies of the data folders of others. Closing them kills and deletes them. */
+/** Clones of nodes, which run on copies of the originals' data directories. Closing kills and deletes the clones. */
 public final class Copies implements AutoCloseable {
     private final Network network;
     private final Path folder;
@@ -18,7 +18,7 @@ public final class Copies implements AutoCloseable {
         this.folder = folder;
     }
 
-    /** All of them, in the order of their originals. */
+    /** The clones, in the order of their originals. */
     public List<Node> nodes() {
         return List.copyOf(nodes);
     }
@@ -29,7 +29,7 @@ public final class Copies implements AutoCloseable {
         try {
             Files.createDirectories(home);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot make " + home, e);
+            throw new UncheckedIOException("cannot create " + home, e);
         }
         nodes.add(original.copy(home, network.place(place)));
     }

@@ -10,8 +10,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A disk of one node: a file system of its own in an image file. Power loss is what the image holds at that moment: the
- * file system commits nothing by itself for minutes ({@code commit=300}), so that what was not synced is not there.
+ * The simulated disk of one node: an ext4 file system in an image file.
+ *
+ * <p>A power loss is simulated by copying the image and mounting the copy. The file system does not commit its journal
+ * by itself for five minutes ({@code commit=300}), so the copy lacks all data that was not synced.
  */
 public final class Disk implements AutoCloseable {
     private static final int MIB = 1024 * 1024;
@@ -29,15 +31,15 @@ public final class Disk implements AutoCloseable {
         this.image = folder.resolve("disk-0.img");
     }
 
-    /** Why there can be no such disks here; empty if there can. */
+    /** The reason why simulated disks are unavailable on this machine, or an empty string if they are available. */
     public static String obstacle() {
         if (!Shell.isRoot()) {
-            return "disks of their own need root";
+            return "simulated disks need root";
         }
-        return Shell.has("mkfs.ext4") ? "" : "disks of their own need mkfs.ext4 (package e2fsprogs)";
+        return Shell.has("mkfs.ext4") ? "" : "simulated disks need mkfs.ext4 (package e2fsprogs)";
     }
 
-    /** A new file system of this size, mounted. */
+    /** Creates and mounts a file system of this size. */
     static Disk create(Path folder, Path mount, int sizeMib) {
         Disk disk = new Disk(folder, mount);
         try {
@@ -46,7 +48,7 @@ public final class Disk implements AutoCloseable {
                 file.setLength((long) sizeMib * MIB);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot make " + disk.image, e);
+            throw new UncheckedIOException("cannot create " + disk.image, e);
         }
         Shell.run(
                 "mkfs.ext4",
@@ -62,10 +64,10 @@ public final class Disk implements AutoCloseable {
     }
 
     /**
-     * The machine loses power while its process is dead: unsynced data is gone.
+     * Simulates a power loss, which discards unsynced data. The node's process must have exited.
      *
-     * @return the proof: of two files written just before, the one that was not synced is gone and the other is there
-     * @throws RigException if it is otherwise: then this was no power loss
+     * @return evidence that the fault took effect: of two files written just before, only the synced one survived
+     * @throws RigException if the synced file was lost or the unsynced file survived
      */
     String losePower() {
         Path synced = mount.resolve("canary-synced");
@@ -86,17 +88,17 @@ public final class Disk implements AutoCloseable {
             boolean kept = Files.exists(synced) && Files.size(synced) == CANARY_BYTES;
             boolean lost = !Files.exists(unsynced) || Files.size(unsynced) == 0;
             if (!kept || !lost) {
-                throw new RigException("no power loss: the synced file is " + (kept ? "there" : "gone")
-                        + ", the unsynced one is " + (lost ? "gone" : "there"));
+                throw new RigException("the simulated power loss did not work: the synced file is " + (kept ? "there" : "gone")
+                        + ", the unsynced file is " + (lost ? "gone" : "there"));
             }
             Files.delete(synced);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot look at " + synced, e);
+            throw new UncheckedIOException("cannot check " + synced, e);
         }
-        return "an unsynced file is gone, a synced one is there";
+        return "an unsynced file was lost and a synced file survived";
     }
 
-    /** Leaves no free byte; the file that takes them is deleted by {@link #free}. */
+    /** Fills the disk completely. {@link #free} deletes the filler file. */
     public void fill() {
         Path filler = mount.resolve("filler");
         ByteBuffer block = ByteBuffer.allocateDirect(MIB);
@@ -112,7 +114,7 @@ public final class Disk implements AutoCloseable {
         }
     }
 
-    /** Leaves so many bytes free; {@link #free} gives the others back. */
+    /** Fills the disk until only this many bytes are free. {@link #free} deletes the filler file. */
     public void leave(long bytes) {
         Shell.run(
                 "fallocate",
@@ -121,16 +123,15 @@ public final class Disk implements AutoCloseable {
                 mount.resolve("filler").toString());
     }
 
-    /** There is room again. */
+    /** Deletes the filler file. */
     public void free() {
         try {
             Files.deleteIfExists(mount.resolve("filler"));
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot empty " + mount, e);
+            throw new UncheckedIOException("cannot delete the filler file in " + mount, e);
         }
     }
 
-    /** Free bytes. */
     public long freeBytes() {
         return mount.toFile().getUsableSpace();
     }

@@ -21,9 +21,9 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * The product in the layout of its packages, as the module {@code store-dist} assembles it.
+ * The built product under test, in the installation layout that the module {@code store-dist} assembles.
  *
- * @param home root of the checkout
+ * @param home the root of the checkout
  */
 public record Distribution(Path home) {
     private static final String LAYOUT = "store-dist/target/store";
@@ -32,10 +32,12 @@ public record Distribution(Path home) {
 
     private static final int BUILD_DIGITS = 10;
 
-    /** By home: what this JVM has asked for once. */
+    /** The class data sharing archive of each checkout, prepared once per JVM. */
     private static final Map<Path, Path> ARCHIVES = new ConcurrentHashMap<>();
 
-    /** The distribution of this checkout: the closest folder upwards that holds one, or the property {@code store.home}. */
+    /**
+     * Finds the distribution by searching upwards from the property {@code store.home}, or else the working directory.
+     */
     public static Distribution find() {
         String named = System.getProperty("store.home");
         Path start = Path.of(named == null ? "" : named).toAbsolutePath();
@@ -50,7 +52,7 @@ public record Distribution(Path home) {
                 "no " + SERVER_LIB + " above " + start + " (expected: a built server; run mvn package first)");
     }
 
-    /** Fails if a module was rebuilt without the layout, because a test would then run the former code. */
+    /** Fails if a module was rebuilt but the layout was not, because a test would then run stale code. */
     private void requireCurrent() {
         for (String part : List.of("server", "cli")) {
             Path packaged = layout().resolve("lib").resolve(part);
@@ -112,8 +114,8 @@ public record Distribution(Path home) {
     }
 
     /**
-     * Which build it is: the same for the same classes, whenever and wherever they were built. The names of the other jars say
-     * what is in those.
+     * A fingerprint of the build, which is the same for the same classes whenever and wherever they were built. For
+     * third-party jars only the name is hashed, since it contains the version.
      */
     public String build() {
         try (Stream<Path> jars = Files.list(lib())) {
@@ -130,11 +132,11 @@ public record Distribution(Path home) {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + lib(), e);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("a JVM without SHA-256", e);
+            throw new IllegalStateException("this JVM does not support SHA-256", e);
         }
     }
 
-    /** Leaves out the file that names the commit, which also changes when only documents do. */
+    /** Skips the file that names the commit, because it changes even when only the docs do. */
     private static void addContent(MessageDigest digest, Path jar) throws IOException {
         try (ZipInputStream zip = new ZipInputStream(new BufferedInputStream(Files.newInputStream(jar)))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
@@ -146,36 +148,36 @@ public record Distribution(Path home) {
         }
     }
 
-    /** The command {@code store}. */
+    /** The path of the {@code store} command. */
     public Path command() {
         return layout().resolve("bin/store");
     }
 
-    /** The Java command that runs this JVM. */
+    /** The {@code java} executable of this JVM. */
     static String java() {
         return Path.of(System.getProperty("java.home"), "bin", "java").toString();
     }
 
-    /** Memory of a node that is small enough that three fit on a laptop. */
+    /** Memory flags that let three nodes fit on a laptop. */
     private static final List<String> SMALL = List.of(
             "-Xms32m", "-Xmx256m", "-XX:MaxDirectMemorySize=128m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError");
 
-    /** Where {@code bin/store} says what memory a server gets by default. */
+    /** Matches the line of {@code bin/store} that sets a server's default memory flags. */
     private static final Pattern FLAGS = Pattern.compile("^ *memory=\\((-X.+)\\)$", Pattern.MULTILINE);
 
     /**
-     * Command line of the server's main class; arguments follow.
+     * The command line that starts the server's main class. The caller appends the arguments.
      *
-     * @param productMemory whether it gets the memory that users get, and not less
+     * @param productMemory whether to use the product's default memory flags instead of the reduced ones
      */
     List<String> serverCommand(List<Path> patches, boolean productMemory) {
         List<String> command = new ArrayList<>(List.of(java()));
         command.addAll(productMemory ? productMemory() : SMALL);
-        // The nodes of a test live too briefly to gain from C2.
+        // Test nodes are too short-lived to benefit from the C2 compiler.
         command.add("-XX:TieredStopAtLevel=1");
         command.addAll(newerFlags());
         if (patches.isEmpty()) {
-            // Other classes first are another class path, for which the archive does not hold.
+            // Patches change the class path, which invalidates the class archive.
             command.addAll(archiveFlags());
         }
         command.add("-cp");
@@ -184,7 +186,7 @@ public record Distribution(Path home) {
         return command;
     }
 
-    /** Command line of a main class that plays with servers in its own process; arguments follow. */
+    /** The command line for a test's main class that runs servers in its own JVM. The caller appends the arguments. */
     public List<String> testCommand(List<Path> first, String main) {
         List<String> command = new ArrayList<>(List.of(java(), "-Xmx1g", "-XX:+UseSerialGC"));
         command.addAll(newerFlags());
@@ -192,7 +194,7 @@ public record Distribution(Path home) {
         return command;
     }
 
-    /** Flags that only newer JDKs know. */
+    /** Flags that only JDK 24 and later accept. */
     private static List<String> newerFlags() {
         return Runtime.version().feature() < 24
                 ? List.of()
@@ -214,22 +216,19 @@ public record Distribution(Path home) {
         }
     }
 
-    /**
-     * Flags for the archive of a server's classes that {@code bin/store} makes, if it can: without it, nodes only
-     * start more slowly.
-     */
+    /** Flags for the class archive that {@code bin/store} creates where it can. The archive only speeds up start-up. */
     private List<String> archiveFlags() {
         Path archive = ARCHIVES.computeIfAbsent(home, any -> prepare());
         if (archive.toFile().length() == 0) {
             return List.of();
         }
-        // That a build has replaced what the archive was made of is no news.
+        // Suppress the JVM's warning that a rebuild has made the archive stale.
         return Runtime.version().feature() < 25
                 ? List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off")
                 : List.of("-XX:AOTCache=" + archive, "-Xlog:cds*=off", "-Xlog:aot*=off");
     }
 
-    /** Has the archive made if it is missing or older than the build; where it is. */
+    /** Creates the class archive if it is missing or older than the build, and returns its path. */
     private Path prepare() {
         List<String> command = List.of(command().toString(), "server", "prepare");
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
@@ -239,7 +238,7 @@ public record Distribution(Path home) {
             Process process = builder.start();
             int code = process.waitFor();
             if (code != 0) {
-                throw new RigException(command + " ended with " + code + " (expected: 0)");
+                throw new RigException(command + " exited with code " + code + " (expected: 0)");
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot run " + command, e);
@@ -251,7 +250,7 @@ public record Distribution(Path home) {
         return lib().resolve("classes-" + version);
     }
 
-    /** What a server runs with: these jars or folders first, then those of the distribution. */
+    /** The class path of a server: the given jars or directories, followed by the jars of the distribution. */
     public String classPath(List<Path> first) {
         try (Stream<Path> jars = Files.list(lib())) {
             Stream<String> rest =

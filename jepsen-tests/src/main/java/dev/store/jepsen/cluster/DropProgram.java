@@ -5,9 +5,11 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /**
- * A classic BPF program that drops what one node sends to another, in the form that {@code tc … bpf bytecode} takes: the
- * number of instructions, then each as operation, jump if true, jump if false and operand (the kernel's
- * Documentation/networking/filter.rst). Packets are Ethernet frames with IPv4 without options.
+ * Builds a classic BPF program that drops the packets from one node to another.
+ *
+ * <p>The output has the format that {@code tc … bpf bytecode} takes: the number of instructions, then the operation,
+ * jump-if-true, jump-if-false and operand of each (see the kernel's Documentation/networking/filter.rst). The program
+ * expects Ethernet frames that carry IPv4 without options.
  */
 final class DropProgram {
     private static final int LOAD_HALF = 0x28;
@@ -34,7 +36,7 @@ final class DropProgram {
 
     private DropProgram() {}
 
-    /** Where a jump leads: on, or to one of the two ends. */
+    /** A jump target: the next instruction, the code for matching packets, or the code that lets a packet pass. */
     private enum To {
         NEXT,
         CHOSEN,
@@ -44,11 +46,11 @@ final class DropProgram {
     private record Instruction(int operation, To ifTrue, To ifFalse, long operand) {}
 
     /**
-     * Drops what goes to a host, or to the proxies before its ports.
+     * Builds a program that drops packets to a host or to the proxies in front of its ports.
      *
-     * @param proxy address of the proxies
-     * @param proxyPorts none if the host has no proxies
-     * @param percent of the packets
+     * @param proxy the address of the proxies
+     * @param proxyPorts empty if the host has no proxies
+     * @param percent the percentage of matching packets to drop
      */
     static String to(long host, long proxy, List<Integer> proxyPorts, int percent) {
         DropProgram program = new DropProgram();
@@ -62,7 +64,7 @@ final class DropProgram {
         return program.ends(percent);
     }
 
-    /** Drops what comes from proxies, of which there is at least one. */
+    /** Builds a program that drops packets from proxies. {@code proxyPorts} must not be empty. */
     static String from(long proxy, List<Integer> proxyPorts, int percent) {
         DropProgram program = new DropProgram();
         program.ipv4();
@@ -92,7 +94,7 @@ final class DropProgram {
         instructions.add(new Instruction(operation, ifTrue, ifFalse, operand));
     }
 
-    /** Adds what is done with a packet that was chosen and with one that was not, and writes the program. */
+    /** Appends the actions for matching and non-matching packets, and returns the program text. */
     private String ends(int percent) {
         int chosen = instructions.size();
         if (percent < 100) {

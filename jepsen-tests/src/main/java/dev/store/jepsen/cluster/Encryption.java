@@ -12,24 +12,24 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the certificates of nodes are checked by. They have this name whatever the address of a node is, for networks are made
- * anew by each run.
+ * The TLS configuration with which clients verify the nodes' certificates. The expected server name is fixed, because
+ * each run creates a new network with new addresses.
  *
- * @param authorities file with the CA
+ * @param authorities the CA bundle
  */
 public record Encryption(Path authorities) {
     static final String SERVER_NAME = "localhost";
-    /** More nodes than any run has, those that join later included. */
+    /** The number of node names in the certificate. No run has more nodes, including those that join later. */
     private static final int NODES = 20;
 
-    /** What a node's settings ask for; null for none. */
+    /** The TLS configuration for connecting to a node, or null if the node has TLS turned off. */
     static @Nullable Encryption of(Node node) {
         return List.of("", "off").contains(node.setting("tls.mode"))
                 ? null
                 : new Encryption(Path.of(node.setting("tls.authorities")));
     }
 
-    /** Makes certificates in a new folder, as users do, and gives the settings that have nodes demand and show them. */
+    /** Creates certificates in a new directory with {@code store cert}, and returns node settings that require TLS. */
     public static Map<String, String> settings() {
         try {
             Path folder = Files.createTempDirectory("store-jepsen-certificates-");
@@ -48,7 +48,7 @@ public record Encryption(Path authorities) {
                     "tls.key", folder.resolve("n1-key.pem").toString(),
                     "tls.authorities", folder.resolve("ca.pem").toString());
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot make certificates", e);
+            throw new UncheckedIOException("cannot create certificates", e);
         }
     }
 
@@ -59,7 +59,7 @@ public record Encryption(Path authorities) {
         }
     }
 
-    /** The same for the command line. */
+    /** The environment variables that configure the {@code store} command with these endpoints and TLS settings. */
     static Map<String, String> environment(@Nullable Encryption encryption, String endpoints) {
         Map<String, String> environment = new TreeMap<>(Map.of("STORE_ENDPOINTS", endpoints));
         if (encryption != null) {
@@ -69,7 +69,7 @@ public record Encryption(Path authorities) {
         return environment;
     }
 
-    /** The same for the Java client. */
+    /** Configures a Java client with these TLS settings. */
     static StoreClientBuilder apply(@Nullable Encryption encryption, StoreClientBuilder builder) {
         return encryption == null
                 ? builder

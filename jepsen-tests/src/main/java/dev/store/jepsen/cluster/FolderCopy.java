@@ -9,13 +9,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** A folder with all that it holds, once more. */
+/** Copies a directory tree, preserving hard links. */
 final class FolderCopy {
     private FolderCopy() {}
 
     /**
-     * Copies a folder to where none is yet. A file that has several names there has them in the copy too: a data folder names
-     * most tables in its database and in its snapshots, and would take twice the space.
+     * Copies a directory to a path that does not exist yet. Hard links are preserved because a data directory shares
+     * most table files between its database and its snapshots, and would otherwise take twice the space.
      */
     static void copy(Path source, Path target) {
         Map<Object, Path> copied = new HashMap<>();

@@ -7,14 +7,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Addresses of nodes for clients that live for longer than a node stays where it is: as names or balancers, they lead to
- * wherever each node is now.
+ * Stable endpoints for clients that outlive a node's address. Like a DNS name or a load balancer, each endpoint
+ * forwards to the current address of its node.
  */
 public final class Fronts implements AutoCloseable {
     private final List<Link> links;
     private final @Nullable Encryption encryption;
 
-    /** One before each of these nodes. */
+    /** Opens one proxy for each of these nodes. */
     public Fronts(List<Node> nodes) {
         this.links = nodes.stream()
                 .map(node -> Link.open("127.0.0.1", node::clientAddress))
@@ -22,12 +22,12 @@ public final class Fronts implements AutoCloseable {
         this.encryption = Encryption.of(nodes.get(0));
     }
 
-    /** A client that knows all of them, with TLS if the nodes want it. */
+    /** A client builder with all the endpoints, and with TLS if the nodes use it. */
     public StoreClientBuilder client() {
         return Encryption.apply(encryption, StoreClient.builder().endpoints(endpoints()));
     }
 
-    /** All of them, as {@code STORE_ENDPOINTS} has them. */
+    /** The endpoints in the format of {@code STORE_ENDPOINTS}. */
     private String endpoints() {
         return links.stream().map(Link::endpoint).collect(Collectors.joining(","));
     }

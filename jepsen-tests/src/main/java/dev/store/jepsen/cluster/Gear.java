@@ -5,14 +5,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node has that can be hurt.
+ * The fault-injection devices and launch options of one node.
  *
- * @param disk its disk, or null if its data lies in an ordinary folder
- * @param shim what is preloaded into it, or null
- * @param raftLink proxy before its Raft port, or null
- * @param clientLink proxy before its client port, or null
- * @param patches jars or folders of classes before those of the distribution
- * @param productMemory whether it gets the memory that users get
+ * @param disk its simulated disk, or null if its data is in an ordinary directory
+ * @param shim its preloaded library, or null
+ * @param raftLink the proxy in front of its Raft port, or null
+ * @param clientLink the proxy in front of its client port, or null
+ * @param patches jars or class directories that precede the distribution on the class path
+ * @param productMemory whether the node runs with the product's default memory flags
  */
 record Gear(
         @Nullable Disk disk,
@@ -27,7 +27,7 @@ record Gear(
         patches = List.copyOf(patches);
     }
 
-    /** The same at another place: with proxies to where the node is now, if it had any. */
+    /** Returns a copy for a node that has moved. Existing proxies are replaced by proxies to the new address. */
     Gear moved(String rigHost, Place place) {
         closeLinks();
         return new Gear(

@@ -6,16 +6,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a cluster is to be made.
+ * The specification of a test cluster.
  *
- * @param nodes how many
- * @param settings of store.yaml over the defaults
- * @param namespaces each node in a network namespace of its own
- * @param disks each node on a disk of its own
- * @param shims each node with a shim
- * @param links each node behind proxies
- * @param patches jars or folders of classes before those of the distribution
- * @param state what the nodes begin with, and then with the memory that the product gives them; null for nothing
+ * @param nodes the number of nodes
+ * @param settings overrides of the defaults in store.yaml
+ * @param namespaces whether each node has its own network namespace
+ * @param disks whether each node has a simulated disk
+ * @param shims whether each node has a {@link Shim}
+ * @param links whether each node is behind proxies
+ * @param patches jars or class directories that precede the distribution on the class path
+ * @param state the initial data, or null for none; nodes with initial data get the product's default memory flags
  */
 public record Layout(
         int nodes,
@@ -31,7 +31,7 @@ public record Layout(
         patches = List.copyOf(patches);
     }
 
-    /** Nodes on loopback with nothing that could be hurt but their processes. */
+    /** Nodes on loopback without fault-injection devices. Only their processes can be killed or paused. */
     public static Layout plain(int nodes, Map<String, String> settings) {
         return new Layout(nodes, settings, false, false, false, false, List.of(), null);
     }

@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What runs that were killed have left behind: namespaces, bridges, mounts and folders. All are named after the process
- * that made them, so that those of a run that lives are left alone.
+ * Cleans up after killed runs: network namespaces, bridges, mounts and directories. Each name contains the id of the
+ * process that created it, so the resources of a running process are left alone.
  */
 public final class Leftovers {
     static final String FOLDER = "store-jepsen-";
@@ -23,7 +23,7 @@ public final class Leftovers {
 
     private Leftovers() {}
 
-    /** Removes what dead runs have left; returns what it was. */
+    /** Removes the resources of dead runs and returns their names. */
     public static List<String> remove() {
         List<String> removed = new ArrayList<>();
         if (Shell.isRoot()) {

@@ -23,8 +23,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * A TCP proxy in front of one port of a node, for what a kernel without netem cannot do: delay, jitter, little bandwidth,
- * resets, and connections that are open and dead.
+ * A fault-injecting TCP proxy in front of one port of a node. It simulates delay, jitter, low bandwidth, resets and
+ * blackholed connections, and does not need netem in the kernel.
  */
 public final class Link implements AutoCloseable {
     private static final int CHUNK = 16 * 1024;
@@ -48,12 +48,12 @@ public final class Link implements AutoCloseable {
         this.target = target;
     }
 
-    /** A proxy that listens on this address. */
+    /** Opens a proxy that listens on a free port of {@code host}. */
     static Link open(String host, String targetHost, int targetPort) {
         return open(host, () -> new InetSocketAddress(targetHost, targetPort));
     }
 
-    /** A proxy to a target that may move: it is asked for with each connection. */
+    /** Opens a proxy to a target that may move. The target is resolved again for each connection. */
     static Link open(String host, Supplier<InetSocketAddress> target) {
         try {
             ServerSocket server = new ServerSocket();
@@ -67,7 +67,7 @@ public final class Link implements AutoCloseable {
         }
     }
 
-    /** Where it listens. */
+    /** The listening address, as host:port. */
     String endpoint() {
         return server.getInetAddress().getHostAddress() + ":" + port();
     }
@@ -76,23 +76,23 @@ public final class Link implements AutoCloseable {
         return server.getLocalPort();
     }
 
-    /** Everything comes so much later, and a random part of the jitter on top. */
+    /** Delays all data by {@code delay} plus a random part of {@code jitter}. */
     public void slow(Duration delay, Duration jitter) {
         delayNanos = delay.toNanos();
         jitterNanos = jitter.toNanos();
     }
 
-    /** No more than so many bytes a second and direction; 0 for any number. */
+    /** Limits the bandwidth to this many bytes per second in each direction. 0 means unlimited. */
     public void narrow(long bytes) {
         bytesPerSecond = bytes;
     }
 
-    /** Connections stay open, and what is sent over them is swallowed; new ones are accepted, and dead too. */
+    /** Blackholes the proxy: connections stay open and new ones are accepted, but all data is discarded. */
     public void die() {
         dead = true;
     }
 
-    /** The open connections that carried something to the target within this time, the one with the most bytes first. */
+    /** The open connections that sent data to the target within this time, ordered by total bytes, highest first. */
     public List<Connection> activeConnections(Duration within) {
         connections.removeIf(Connection::isClosed);
         Map<Connection, Long> bytes = new HashMap<>();
@@ -111,7 +111,7 @@ public final class Link implements AutoCloseable {
         }
     }
 
-    /** As if it were not there; what was swallowed is lost, so connections that were dead are reset. */
+    /** Removes all faults. If the proxy was blackholed, its connections have lost data and are reset. */
     public void heal() {
         delayNanos = 0;
         jitterNanos = 0;
@@ -122,17 +122,17 @@ public final class Link implements AutoCloseable {
         }
     }
 
-    /** How many chunks were held back. */
+    /** The number of chunks that were delayed. */
     public long held() {
         return held.get();
     }
 
-    /** How many connections were reset. */
+    /** The number of connections that were reset. */
     public long resets() {
         return resets.get();
     }
 
-    /** How many bytes were swallowed. */
+    /** The number of bytes that were discarded. */
     public long swallowed() {
         return swallowed.get();
     }
@@ -153,7 +153,7 @@ public final class Link implements AutoCloseable {
                 Socket near = server.accept();
                 daemon("jepsen-link-open", () -> connect(near));
             } catch (IOException e) {
-                // Closed, or a connection that was gone already.
+                // The proxy was closed, or the connection was closed before it was accepted.
             }
         }
     }
@@ -249,13 +249,13 @@ public final class Link implements AutoCloseable {
         }
     }
 
-    /** Closes with a reset rather than in order. */
+    /** Closes a socket with a TCP reset. */
     private static void abort(Socket socket) {
         try {
             socket.setSoLinger(true, 0);
             socket.close();
         } catch (IOException e) {
-            // It is closed already.
+            // The socket is already closed.
         }
     }
 

@@ -2,14 +2,14 @@ package dev.store.jepsen.cluster;
 
 import java.util.List;
 
-/** All nodes on 127.0.0.1: needs no rights, and cannot be cut. */
+/** A network with all nodes on 127.0.0.1. It needs no privileges, but cannot be partitioned. */
 final class Loopback implements Network {
     @Override
     public Place place(String node) {
         return new Place("127.0.0.1", Ports.free(), Ports.free(), List.of());
     }
 
-    /** Another address is another port here. */
+    /** On loopback, a new address is a new pair of ports. */
     @Override
     public Place move(String node) {
         return place(node);
@@ -17,7 +17,7 @@ final class Loopback implements Network {
 
     @Override
     public void leave(String node) {
-        // Its ports are free when its process has ended.
+        // The node's ports are released when its process exits.
     }
 
     @Override
@@ -27,6 +27,6 @@ final class Loopback implements Network {
 
     @Override
     public void close() {
-        // Nothing was made.
+        // Nothing to clean up.
     }
 }

@@ -8,20 +8,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Compares the members of a cluster, which must all hold the same. */
+/** Checks that all members of a cluster have the same state, by comparing their hashes. */
 public final class MemberHashes {
     private MemberHashes() {}
 
     /**
-     * Waits until all live members stand at one log index, and then demands that their rolling hash and their hash of all
-     * entries agree.
+     * Waits until all live members have the same applied index, then compares their rolling hashes and their hashes of
+     * the whole keyspace.
      *
-     * @return the revision at which they were found equal
-     * @throws RigException if they differ, or do not come to rest
+     * @return the revision at which the members were compared
+     * @throws RigException if the hashes differ, or the applied indexes do not converge
      */
     public static long requireEqual(Cluster cluster, Duration limit) {
         List<Node> live = cluster.live();
-        List<StatusResponse> still = Await.answer(limit, "one applied index on " + live, () -> {
+        List<StatusResponse> still = Await.answer(limit, "the same applied index on " + live, () -> {
             List<StatusResponse> all =
                     live.stream().map(node -> node.client().status()).toList();
             boolean same = all.stream()

@@ -10,9 +10,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Each node in a network namespace of its own with an address of its own, joined by a bridge on which the rig has an
- * address too. Packets are dropped where they enter or leave the bridge, by a classic BPF program for each pair and
- * direction, so that neither side is told: a route that refuses would answer at once.
+ * A network in which each node has its own network namespace and address. A bridge connects the nodes and the test
+ * harness.
+ *
+ * <p>Packets are dropped as they enter or leave the bridge, by one classic BPF program per pair of nodes and direction.
+ * Neither side is notified of a drop, whereas a rejecting route would return an error immediately.
  */
 public final class Namespaces implements Network {
     private static final int CLIENT_PORT = 7400;
@@ -24,9 +26,9 @@ public final class Namespaces implements Network {
     private final String id;
     private final String bridge;
     private final String subnet;
-    /** Address by node. */
+    /** The address of each node, by name. */
     private final Map<String, String> hosts = new LinkedHashMap<>();
-    /** No address is given out twice: who still has an old one must not find another node there. */
+    /** The number of addresses assigned. None is reused, so that a stale address never leads to a different node. */
     private int addresses;
 
     private Namespaces(String id, String subnet) {
@@ -35,12 +37,12 @@ public final class Namespaces implements Network {
         this.subnet = subnet;
     }
 
-    /** Why namespaces cannot be had here; empty if they can. */
+    /** The reason why network namespaces are unavailable on this machine, or an empty string if they are available. */
     public static String obstacle() {
         return Probe.OBSTACLE;
     }
 
-    /** Tries it, once. */
+    /** Tests once, on first use, whether a namespace can be created. */
     private static final class Probe {
         static final String OBSTACLE = tryIt();
 
@@ -53,13 +55,13 @@ public final class Namespaces implements Network {
             }
             String name = "sj" + ProcessHandle.current().pid() + "-probe";
             if (!Shell.succeeds("ip", "netns", "add", name)) {
-                return "the kernel refuses network namespaces";
+                return "the kernel refuses to create network namespaces";
             }
-            return Shell.succeeds("ip", "netns", "del", name) ? "" : "a network namespace could not be removed again";
+            return Shell.succeeds("ip", "netns", "del", name) ? "" : "cannot delete a network namespace";
         }
     }
 
-    /** A bridge without nodes. */
+    /** Creates a bridge without nodes. */
     static Namespaces create() {
         String id = ProcessHandle.current().pid() + "x" + NUMBERS.incrementAndGet();
         String taken = Shell.run("ip", "-o", "-4", "addr", "show");
@@ -111,7 +113,7 @@ public final class Namespaces implements Network {
     public synchronized Place move(String node) {
         String host = newHost();
         String before = String.valueOf(hosts.put(node, host));
-        // In this order: with the first address of a subnet the kernel takes away all others.
+        // Delete before adding: deleting the primary address of a subnet makes the kernel delete the others too.
         Shell.run("ip", "-n", space(node), "addr", "del", before + "/24", "dev", "eth0");
         Shell.run("ip", "-n", space(node), "addr", "add", host + "/24", "dev", "eth0");
         return place(node, host);
@@ -129,31 +131,31 @@ public final class Namespaces implements Network {
         return subnet + RIG;
     }
 
-    /** From now on nothing of one node reaches the other; the way back stays. */
+    /** Drops all packets from one node to another. The opposite direction is not affected. */
     public void cut(Node from, Node to) {
         lose(from, to, 100);
     }
 
-    /** From now on so many percent of the packets of one node to the other are lost, also on their way over proxies. */
+    /** Drops this percentage of the packets from one node to another, including those that go through proxies. */
     public void lose(Node from, Node to, int percent) {
         long rig = number(rigHost());
         filter(from, "ingress", DropProgram.to(number(host(to)), rig, to.linkPorts(), percent));
         if (!from.linkPorts().isEmpty()) {
-            // Answers to what the other one sent to the proxies of this one.
+            // Also drop the responses on connections that {@code to} opened to the proxies of {@code from}.
             filter(to, "egress", DropProgram.from(rig, from.linkPorts(), percent));
         }
     }
 
-    /** Nothing is dropped any more. */
+    /** Stops dropping packets. */
     public void heal() {
         for (String node : List.copyOf(hosts.keySet())) {
-            // Deleting where there is none is an error, and no harm.
+            // The command fails harmlessly if there is no filter.
             boolean unused = Shell.succeeds("tc", "filter", "del", "dev", port(node), "ingress");
             boolean unusedToo = Shell.succeeds("tc", "filter", "del", "dev", port(node), "egress");
         }
     }
 
-    /** How many packets that a node sent, or was to get from proxies, were dropped so far. */
+    /** The number of dropped packets that a node sent, or that proxies sent to it. */
     public long dropped(Node node) {
         String shown = Shell.run("tc", "-s", "qdisc", "show", "dev", port(node.name()), "clsact");
         Matcher matcher = DROPPED.matcher(shown);
@@ -170,7 +172,7 @@ public final class Namespaces implements Network {
 
     private void remove(String node) {
         boolean unused = Shell.succeeds("ip", "netns", "del", space(node));
-        // The end in the namespace takes this one along, but only once the kernel has cleaned up.
+        // Deleting the namespace also deletes this end of the veth pair, but only after the kernel's cleanup.
         boolean unusedToo = Shell.succeeds("ip", "link", "del", port(node));
     }
 

@@ -1,20 +1,20 @@
 package dev.store.jepsen.cluster;
 
-/** What connects the nodes of a cluster with each other and with the rig. */
+/** The network that connects the nodes of a cluster to each other and to the test harness. */
 interface Network extends AutoCloseable {
-    /** Makes a place for a node. */
+    /** Assigns an address to a node. */
     Place place(String node);
 
-    /** Gives a node another address; nobody answers at the old one any more. */
+    /** Gives a node a new address. Nothing listens on the old address afterwards. */
     Place move(String node);
 
-    /** Takes the place of a node away that is gone for good. */
+    /** Releases the address of a node that was removed permanently. */
     void leave(String node);
 
-    /** Address of the rig as the nodes see it. */
+    /** The address at which the nodes reach the test harness. */
     String rigHost();
 
-    /** Removes everything that was made; never fails half way. */
+    /** Removes everything that was created, and continues after errors. */
     @Override
     void close();
 }

@@ -1,6 +1,6 @@
 package dev.store.jepsen.cluster;
 
-/** A fault had no effect, so that the run with it shows nothing. */
+/** Thrown when a fault did not take effect, which makes the run inconclusive. */
 public final class NoBiteException extends RigException {
     private static final long serialVersionUID = 1L;
 

@@ -16,10 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One node as a process of its own, with its ports, folder and log. One thread may hurt it
- * while others call it.
- */
+/** One node process, with its ports, directory and log. One thread may inject faults while others send requests. */
 public final class Node implements AutoCloseable {
 
     private final Distribution distribution;
@@ -41,11 +38,12 @@ public final class Node implements AutoCloseable {
         this.place = place;
         this.gear = gear;
         this.settings = new TreeMap<>(settings);
-        // The port that it would have by itself may be that of another node.
+        // Turn off the HTTP and DNS ports, whose defaults could collide with another node's ports.
         this.settings.putIfAbsent("http.listen", "");
         this.settings.putIfAbsent("dns.listen", "");
         this.settings.put("node.name", name);
-        // A disk of its own has a folder lost+found, and a new node wants an empty one.
+        // Use a subdirectory: the root of a simulated disk contains lost+found, and a new node needs an empty
+        // directory.
         this.data = (gear.disk() == null ? folder : folder.resolve("disk")).resolve("data");
         this.settings.put("node.data", data.toString());
         setAddresses();
@@ -58,16 +56,16 @@ public final class Node implements AutoCloseable {
         settings.put("raft.advertise", memberRaftEndpoint());
     }
 
-    /** From the next start on it is somewhere else, with its data. */
+    /** Changes the node's address from its next start on. The node keeps its data. */
     void moveTo(Place other, Gear moved) {
         place = other;
         gear = moved;
         setAddresses();
     }
 
-    /** Moves the data folder of a stopped node to another path, from where it is started next. */
+    /** Moves the data directory of a stopped node, and uses the new path from the next start on. */
     public void moveData(String folderName) {
-        requireStopped("its data is moved");
+        requireStopped("moving its data");
         Path target = data.resolveSibling(folderName);
         try {
             Files.move(data, target);
@@ -77,16 +75,16 @@ public final class Node implements AutoCloseable {
         useData(folderName);
     }
 
-    /** From the next start on it uses another folder beside the present one, whatever that holds. */
+    /** Switches to a sibling of the current data directory from the next start on, whatever the sibling contains. */
     public void useData(String folderName) {
-        requireStopped("it gets another data folder");
+        requireStopped("changing its data directory");
         data = data.resolveSibling(folderName);
         settings.put("node.data", data.toString());
     }
 
-    /** A node of the same name and settings on a copy of its data folder, at another place; this one must not run. */
+    /** Clones this stopped node: same name and settings, a copy of its data directory, and a different address. */
     Node copy(Path home, Place elsewhere) {
-        requireStopped("its data is copied");
+        requireStopped("copying its data");
         Node copy = new Node(distribution, name, home, settings, elsewhere, Gear.NONE);
         FolderCopy.copy(data, copy.data);
         return copy;
@@ -94,16 +92,16 @@ public final class Node implements AutoCloseable {
 
     private void requireStopped(String before) {
         if (isRunning()) {
-            throw new RigException(name + " runs; stop it before " + before);
+            throw new RigException(name + " is running; stop it before " + before);
         }
     }
 
-    /** Its name in the cluster. */
+    /** The member name. */
     public String name() {
         return name;
     }
 
-    /** host:port for clients. */
+    /** The client port, as host:port. */
     public String clientEndpoint() {
         return place.host() + ":" + place.clientPort();
     }
@@ -117,49 +115,48 @@ public final class Node implements AutoCloseable {
         return gear;
     }
 
-    /** host:port for other members. */
+    /** The Raft port, as host:port. */
     public String raftEndpoint() {
         return place.host() + ":" + place.raftPort();
     }
 
-    /** host:port under which other members call its client port. */
+    /** The host:port at which other members reach the client port. This is the proxy, if there is one. */
     String memberClientEndpoint() {
         Link link = gear.clientLink();
         return link == null ? clientEndpoint() : link.endpoint();
     }
 
-    /** host:port under which other members call its Raft port. */
+    /** The host:port at which other members reach the Raft port. This is the proxy, if there is one. */
     String memberRaftEndpoint() {
         Link link = gear.raftLink();
         return link == null ? raftEndpoint() : link.endpoint();
     }
 
-    /** Its disk; throws RigException if it has none of its own. */
+    /** The simulated disk. Throws {@link RigException} if the node has none. */
     public Disk disk() {
         return required(gear.disk(), "disk");
     }
 
-    /** Its shim; throws RigException if it has none. */
+    /** The preloaded library. Throws {@link RigException} if the node has none. */
     public Shim shim() {
         return required(gear.shim(), "shim");
     }
 
-    /** Whether it runs with a shim. */
     public boolean hasShim() {
         return gear.shim() != null;
     }
 
-    /** The proxy before its Raft port; throws RigException if there is none. */
+    /** The proxy in front of the Raft port. Throws {@link RigException} if the node has none. */
     public Link raftLink() {
         return required(gear.raftLink(), "proxy");
     }
 
-    /** The proxies before its ports; throws RigException if there are none. */
+    /** The proxies in front of both ports. Throws {@link RigException} if the node has none. */
     public List<Link> links() {
         return List.of(required(gear.raftLink(), "proxy"), required(gear.clientLink(), "proxy"));
     }
 
-    /** Ports of the proxies before its ports; empty if there are none. */
+    /** The listening ports of the node's proxies, or an empty list. */
     List<Integer> linkPorts() {
         return Stream.of(gear.raftLink(), gear.clientLink())
                 .filter(Objects::nonNull)
@@ -167,7 +164,7 @@ public final class Node implements AutoCloseable {
                 .toList();
     }
 
-    /** Kills it, and loses what it had not synced. Returns the proof. */
+    /** Kills the node and discards its unsynced data. Returns evidence that the fault took effect. */
     public String losePower() {
         if (isRunning()) {
             kill();
@@ -175,27 +172,27 @@ public final class Node implements AutoCloseable {
         return disk().losePower();
     }
 
-    /** Its data folder. */
+    /** The data directory. */
     public Path data() {
         return data;
     }
 
-    /** Its folder for temporary files. */
+    /** The directory for temporary files. */
     public Path temporary() {
         return folder.resolve("tmp");
     }
 
-    /** Everything that its processes printed. */
+    /** The file with the output of all the node's processes. */
     public Path log() {
         return folder.resolve("node.log");
     }
 
-    /** Changes a setting of its store.yaml, from the next start on. */
+    /** Changes a setting in store.yaml, from the next start on. */
     public void set(String key, String value) {
         settings.put(key, value);
     }
 
-    /** A setting of its store.yaml; empty if it is not set. */
+    /** The value of a setting in store.yaml, or an empty string if it is not set. */
     public String setting(String key) {
         return settings.getOrDefault(key, "");
     }
@@ -205,16 +202,16 @@ public final class Node implements AutoCloseable {
         productMemory = true;
     }
 
-    /** From the next start on, with an empty data folder, it waits to be added to a cluster. */
+    /** Configures the node to wait until it is added to a cluster, when it next starts with an empty data directory. */
     public void joinAnew() {
         settings.put("cluster.members", "");
         settings.put("cluster.join", "true");
     }
 
-    /** Starts the process, and does not wait until it serves. */
+    /** Starts the process without waiting for it to become ready. */
     public void start() {
         if (isRunning()) {
-            throw new RigException(name + " runs already");
+            throw new RigException(name + " is already running");
         }
         try {
             Files.createDirectories(temporary());
@@ -223,7 +220,7 @@ public final class Node implements AutoCloseable {
             throw new UncheckedIOException("cannot write to " + folder, e);
         }
         List<String> command = distribution.serverCommand(gear.patches(), productMemory || gear.productMemory());
-        // What a killed process leaves behind goes with the cluster.
+        // This way, the temporary files of a killed process are deleted with the cluster.
         command.add(1, "-Djava.io.tmpdir=" + temporary());
         command.addAll(
                 List.of("server", "--config", folder.resolve("store.yaml").toString()));
@@ -237,20 +234,20 @@ public final class Node implements AutoCloseable {
         paused = false;
     }
 
-    /** One more client of this node, with TLS if its settings say so. */
+    /** Opens a new client of this node, with TLS if the node uses it. */
     public NodeClient connect() {
         return new NodeClient(clientEndpoint(), Encryption.of(this));
     }
 
-    /** Whether the process lives, paused or not. */
+    /** Whether the process is alive, even if paused. */
     public boolean isRunning() {
         return process != null && process.isAlive();
     }
 
-    /** Fails, with the end of the log, if the process has ended by itself. */
+    /** Fails with the tail of the log if the process has exited. */
     void requireRunning() {
         if (!isRunning()) {
-            throw new RigException(name + " has ended; its log ends:\n" + logTail(20));
+            throw new RigException(name + " has exited; the last lines of its log:\n" + logTail(20));
         }
     }
 
@@ -259,12 +256,11 @@ public final class Node implements AutoCloseable {
         return paused;
     }
 
-    /** The process id. */
     public long pid() {
         return running().pid();
     }
 
-    /** A client of this node alone. */
+    /** The shared client that connects to this node only. */
     public NodeClient client() {
         if (client == null) {
             throw new RigException(name + " was never started");
@@ -272,28 +268,28 @@ public final class Node implements AutoCloseable {
         return client;
     }
 
-    /** SIGKILL; returns when the process is gone. */
+    /** Sends SIGKILL and waits for the process to exit. */
     public void kill() {
         running().destroyForcibly();
         awaitExit(Await.PATIENCE);
     }
 
-    /** SIGTERM; returns the exit code. */
+    /** Sends SIGTERM and returns the exit code. */
     public int terminate(Duration limit) {
         Spawner.signal(pid(), "TERM");
         return awaitExit(limit);
     }
 
-    /** Waits for the process to end by itself; returns the exit code. */
+    /** Waits for the process to exit and returns the exit code. */
     public int awaitExit(Duration limit) {
         Process ending = running();
         try {
             if (!ending.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new RigException(name + " still runs after " + limit + "; its log ends:\n" + logTail(20));
+                throw new RigException(name + " is still running after " + limit + "; the last lines of its log:\n" + logTail(20));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new RigException("interrupted while waiting for the end of " + name, e);
+            throw new RigException("interrupted while waiting for the exit of " + name, e);
         }
         if (client != null) {
             client.close();
@@ -302,28 +298,29 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * SIGSTOP: the process stands still, its connections stay open. The kernel stops one thread after the other, on a busy
-     * machine after {@code kill} has returned, so this waits until proc(5) says of all that they have stopped.
+     * Sends SIGSTOP, which freezes the process and leaves its connections open. The kernel stops threads one by one,
+     * and on a busy machine may do so after {@code kill} has returned. This method therefore waits until proc(5) shows
+     * every thread as stopped.
      */
     public void pause() {
         Spawner.signal(pid(), "STOP");
         paused = true;
-        Await.until(Await.PATIENCE, "all threads of " + name + " stopped", () -> Spawner.isStopped(pid()));
+        Await.until(Await.PATIENCE, "all threads of " + name + " to stop", () -> Spawner.isStopped(pid()));
     }
 
-    /** SIGCONT. */
+    /** Sends SIGCONT. */
     public void resume() {
         Spawner.signal(pid(), "CONT");
         paused = false;
     }
 
-    /** Deletes the data folder of a stopped node. */
+    /** Deletes the data directory of a stopped node. */
     public void wipe() {
-        requireStopped("its data is wiped");
+        requireStopped("deleting its data");
         deleteTree(data);
     }
 
-    /** The last lines that its processes printed. */
+    /** The last lines of the log. */
     public String logTail(int lines) {
         try {
             List<String> all = Files.readAllLines(log(), StandardCharsets.UTF_8);
@@ -333,7 +330,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** Kills the process if there is one, and forgets the connection; the folder stays. */
+    /** Kills the process if it is running, and closes the client and the devices. The directory is kept. */
     @Override
     public void close() {
         if (isRunning()) {
@@ -347,7 +344,7 @@ public final class Node implements AutoCloseable {
 
     private <T> T required(@Nullable T part, String what) {
         if (part == null) {
-            throw new RigException(name + " has no " + what + " of its own");
+            throw new RigException(name + " has no " + what + "; enable it in the cluster's layout");
         }
         return part;
     }
@@ -377,7 +374,10 @@ public final class Node implements AutoCloseable {
         return process;
     }
 
-    /** Settings are named section.key; strings are quoted, since YAML reads n1:1/n2:2 and true in ways of its own. */
+    /**
+     * Renders store.yaml from settings named section.key. Values are quoted so that YAML does not reinterpret values
+     * such as n1:1/n2:2 or true.
+     */
     private String yaml() {
         StringBuilder text = new StringBuilder();
         String section = "";

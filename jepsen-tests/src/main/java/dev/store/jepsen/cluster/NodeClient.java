@@ -27,14 +27,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Talks to one node and to no other: no retries and no other endpoint, so that every answer is that node's own. */
+/** A gRPC client of exactly one node. It has no retries and no failover, so every response comes from that node. */
 public final class NodeClient implements AutoCloseable {
     private static final int MESSAGE_BYTES = 64 * 1024 * 1024;
 
     /**
-     * Threads of all clients, which end with the rig. The ones that gRPC shares end a second after the last client was
-     * closed, as all are when all nodes are killed: streams whose consumers are slow then never end, and calls to nodes that
-     * are gone fail with exceptions instead of answers (seen with grpc-java 1.85.1).
+     * Event loops for all clients, which live as long as the test harness. gRPC's shared threads exit one second after
+     * the last client is closed, which happens when all nodes are killed. Streams with slow consumers then never close,
+     * and calls to dead nodes throw exceptions instead of returning a status (seen with grpc-java 1.85.1).
      */
     private static final EventLoopGroup LOOPS = new MultiThreadIoEventLoopGroup(
             2, new DefaultThreadFactory("node-client", true), NioIoHandler.newFactory());
@@ -44,15 +44,15 @@ public final class NodeClient implements AutoCloseable {
 
     private final ManagedChannel channel;
 
-    /** A client of the node at this endpoint, without TLS. */
+    /** Connects to the node at this endpoint without TLS. */
     public NodeClient(String endpoint) {
         this(endpoint, null);
     }
 
     /**
-     * A client of the node at this endpoint.
+     * Connects to the node at this endpoint.
      *
-     * @param encryption how its certificate is checked; null without TLS
+     * @param encryption how to verify the node's certificate, or null for plaintext
      */
     NodeClient(String endpoint, @Nullable Encryption encryption) {
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(endpoint)
@@ -74,11 +74,10 @@ public final class NodeClient implements AutoCloseable {
                     .trustManager(authorities.toFile())
                     .build();
         } catch (IOException e) {
-            throw new RigException("cannot trust " + authorities, e);
+            throw new RigException("cannot load the CA bundle " + authorities, e);
         }
     }
 
-    /** The connection. */
     public Channel channel() {
         return channel;
     }
@@ -113,7 +112,7 @@ public final class NodeClient implements AutoCloseable {
         return MaintenanceGrpc.newBlockingStub(channel).withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** What the node says of itself. */
+    /** The status that the node reports. */
     public StatusResponse status() {
         return maintenance(Duration.ofSeconds(5)).status(StatusRequest.getDefaultInstance());
     }

@@ -3,12 +3,12 @@ package dev.store.jepsen.cluster;
 import java.util.List;
 
 /**
- * Where a node runs.
+ * The network location of a node.
  *
  * @param host its address
- * @param clientPort port for clients
- * @param raftPort port for other members
- * @param launch words before its command line, which put the process there
+ * @param clientPort its port for clients
+ * @param raftPort its port for other members
+ * @param launch the command prefix that starts a process in the node's network namespace
  */
 record Place(String host, int clientPort, int raftPort, List<String> launch) {
     Place {

@@ -6,9 +6,8 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Finds free ports on loopback. They lie below the range from which the kernel takes ports of outgoing connections, so
- * that a node that was killed finds its port free again. The property {@code jepsen.ports}, as in {@code 28000-28999}, names
- * others.
+ * Finds free ports on loopback. They are below the kernel's ephemeral range, so a killed node finds its port still free
+ * when it restarts. The property {@code jepsen.ports} sets another range, such as {@code 28000-28999}.
  */
 public final class Ports {
     private static final String[] RANGE =
@@ -20,7 +19,7 @@ public final class Ports {
 
     private Ports() {}
 
-    /** A port that nobody listens on now and that was not given out before. */
+    /** Returns a port that is free now and that this JVM has not returned before. */
     public static synchronized int free() {
         for (int i = 0; i < TRIES; i++) {
             int port = ThreadLocalRandom.current().nextInt(FIRST, LAST + 1);
@@ -29,6 +28,6 @@ public final class Ports {
                 return port;
             }
         }
-        throw new RigException("no free port among " + FIRST + " to " + LAST + " in " + TRIES + " tries");
+        throw new RigException("no free port from " + FIRST + " to " + LAST + " after " + TRIES + " attempts");
     }
 }

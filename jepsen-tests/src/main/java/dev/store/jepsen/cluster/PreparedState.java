@@ -22,15 +22,15 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Data folders of a cluster that holds a lot, made once by real nodes and copied by each run that begins with as much.
+ * A large initial state for a cluster. Real nodes write the data directories once, and each run copies them.
  *
- * @param folder holds one folder for each node, by its name
+ * @param folder contains one data directory per node, named after the node
  */
 public record PreparedState(Path folder) {
-    /** Keys are this and a number of nine digits. */
+    /** Each key is this prefix followed by a nine-digit number. */
     public static final String PREFIX = "prepared/";
 
-    /** Which nodes of a run begin with it: others join, and are brought there by a snapshot. */
+    /** The marker file that is written once the state is complete. */
     private static final String COMPLETE = "complete";
 
     private static final int MIB = 1024 * 1024;
@@ -39,27 +39,27 @@ public record PreparedState(Path folder) {
     private static final int WRITERS = 8;
     private static final Duration CALL = Duration.ofSeconds(20);
 
-    /** Where they are kept: in the checkout, or where the property {@code jepsen.prepared} says. */
+    /** The directory of all prepared states: the property {@code jepsen.prepared}, or a default in the checkout. */
     public static Path root() {
         String named = System.getProperty("jepsen.prepared");
         return named == null ? Distribution.find().home().resolve("target").resolve("jepsen-prepared") : Path.of(named);
     }
 
     /**
-     * The state of so many entries: what an earlier run has left, or a new one.
+     * Returns a state of this size, and creates it unless an earlier run has done so.
      *
-     * @param root of all prepared states
-     * @param stateBytes of all values together
+     * @param root the directory of all prepared states
+     * @param stateBytes the total size of all values
      */
     public static PreparedState of(Path root, int nodes, long keys, long stateBytes, PrintStream out) {
         PreparedState state =
                 new PreparedState(root.resolve(nodes + "-nodes-" + keys + "-keys-" + stateBytes + "-bytes"));
         if (Files.exists(state.folder.resolve(COMPLETE))) {
-            out.println("prepared before: " + state.folder);
+            out.println("reusing the prepared state in " + state.folder);
             return state;
         }
         Node.deleteTree(state.folder);
-        out.println("preparing " + keys + " keys with " + stateBytes + " bytes, once: " + state.folder);
+        out.println("preparing " + keys + " keys with " + stateBytes + " bytes for this and later runs in " + state.folder);
         Layout layout = new Layout(
                 nodes,
                 Map.of("history.keep-time", "0s"),
@@ -83,7 +83,10 @@ public record PreparedState(Path folder) {
         return state;
     }
 
-    /** Gives a node that was never started its share, if it has one. */
+    /**
+     * Copies the prepared data directory of a node that has never been started. A node that joins later has none, and
+     * receives a snapshot instead.
+     */
     void copyTo(Node node) {
         Path source = folder.resolve(node.name());
         if (Files.exists(source)) {
@@ -91,7 +94,7 @@ public record PreparedState(Path folder) {
         }
     }
 
-    /** Size of the largest of the folders. */
+    /** The total size of the prepared files, in MiB. */
     public int mib() {
         if (!Files.exists(folder)) {
             return 0;
@@ -114,7 +117,7 @@ public record PreparedState(Path folder) {
             CompletableFuture<?>[] parts = IntStream.range(0, WRITERS)
                     .mapToObj(writer -> CompletableFuture.runAsync(
                             () -> {
-                                // Bytes that no compression makes smaller.
+                                // Random bytes, so that the values cannot be compressed.
                                 Random random = new Random(writer);
                                 for (long request = writer; request < requests; request += WRITERS) {
                                     long from = request * puts;
@@ -142,7 +145,7 @@ public record PreparedState(Path folder) {
         TxnRequest request = TxnRequest.newBuilder().setTxn(txn).build();
         Await.until(
                 Await.PATIENCE,
-                "keys from " + from,
+                "the write of the keys from " + from,
                 () -> cluster.leader().client().kv(CALL).txn(request).isInitialized());
     }
 

@@ -2,7 +2,7 @@ package dev.store.jepsen.cluster;
 
 import org.jspecify.annotations.Nullable;
 
-/** The rig could not do what it was told, or the cluster did not get where it was waited for. */
+/** Thrown when the test harness fails, or when the cluster does not reach an awaited state in time. */
 public class RigException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

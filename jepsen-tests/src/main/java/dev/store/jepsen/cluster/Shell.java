@@ -9,19 +9,19 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Short commands of the system, run to their end. */
+/** Runs short system commands to completion. */
 public final class Shell {
     private static final long LIMIT_SECONDS = 120;
     private static final List<String> FOLDERS = List.of("/usr/sbin", "/usr/bin", "/sbin", "/bin");
 
     private Shell() {}
 
-    /** What it printed; throws RigException if it failed. */
+    /** Runs a command and returns its output. Throws {@link RigException} if it fails. */
     public static String run(String... command) {
         return run(Arrays.asList(command));
     }
 
-    /** What it printed; throws RigException if it failed. */
+    /** Runs a command and returns its output. Throws {@link RigException} if it fails. */
     public static String run(List<String> command) {
         try {
             Process process =
@@ -30,11 +30,11 @@ public final class Shell {
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                throw new RigException(String.join(" ", command) + " did not end within " + LIMIT_SECONDS + " s");
+                throw new RigException(String.join(" ", command) + " did not exit within " + LIMIT_SECONDS + " s");
             }
             if (process.exitValue() != 0) {
                 throw new RigException(
-                        String.join(" ", command) + " ended with " + process.exitValue() + ": " + output.strip());
+                        String.join(" ", command) + " exited with code " + process.exitValue() + ": " + output.strip());
             }
             return output;
         } catch (IOException e) {
@@ -45,7 +45,7 @@ public final class Shell {
         }
     }
 
-    /** Whether it ended well. */
+    /** Runs a command and returns whether it exited with code 0. */
     public static boolean succeeds(String... command) {
         try {
             String unused = run(command);
@@ -55,12 +55,12 @@ public final class Shell {
         }
     }
 
-    /** Whether there is such a command. */
+    /** Whether a command is installed in one of the system directories. */
     public static boolean has(String name) {
         return FOLDERS.stream().anyMatch(folder -> Files.isExecutable(Path.of(folder, name)));
     }
 
-    /** Whether this process has all rights. */
+    /** Whether this process runs as root. */
     public static boolean isRoot() {
         try (Stream<String> lines = Files.lines(Path.of("/proc/self/status"))) {
             return lines.anyMatch(line -> line.matches("Uid:\\s+\\d+\\s+0\\s.*"));

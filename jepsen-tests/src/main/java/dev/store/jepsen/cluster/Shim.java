@@ -12,7 +12,10 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Map;
 
-/** A library preloaded into a node that moves its wall clock and hurts its syncs; built from {@code shim.c} by the run. */
+/**
+ * Controls a library that is preloaded into a node ({@code LD_PRELOAD}) to shift its wall clock and to delay, fail or
+ * skip its {@code fsync} calls. Each run compiles the library from {@code shim.c}.
+ */
 public final class Shim {
     private static final int HEADER_BYTES = 4096;
     /** One byte for each marker follows the header. */
@@ -38,12 +41,12 @@ public final class Shim {
         this.fields = fields;
     }
 
-    /** Why there can be no shim here; empty if there can. */
+    /** The reason why the shim is unavailable on this machine, or an empty string if it is available. */
     public static String obstacle() {
-        return Shell.has("gcc") ? "" : "clock jumps and hurt syncs need gcc";
+        return Shell.has("gcc") ? "" : "clock and fsync faults need gcc";
     }
 
-    /** Builds the library into a folder. */
+    /** Compiles the library into a directory. */
     static Path build(Path folder) {
         Path source = folder.resolve("shim.c");
         Path library = folder.resolve("shim.so");
@@ -59,7 +62,7 @@ public final class Shim {
         return library;
     }
 
-    /** A control file for one node. */
+    /** Creates the control file for one node. */
     static Shim create(Path library, Path control) {
         try (FileChannel channel = FileChannel.open(
                 control, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
@@ -71,39 +74,39 @@ public final class Shim {
         }
     }
 
-    /** Environment of a node with it. */
+    /** The environment variables that load the library into a node. */
     Map<String, String> environment() {
         return Map.of("LD_PRELOAD", library.toString(), "STORE_JEPSEN_SHIM", control.toString());
     }
 
-    /** The wall clock is off by so much from now on. */
+    /** Shifts the wall clock by this offset. */
     public void shiftClock(Duration by) {
         fields.putLong(STROBE, 0);
         fields.putLong(OFFSET, by.toNanos());
     }
 
-    /** The wall clock jumps by so much and back again, each after this time. */
+    /** Makes the wall clock alternate between the true and the shifted time at this interval. */
     public void strobeClock(Duration by, Duration every) {
         fields.putLong(STROBE, every.toNanos());
         fields.putLong(OFFSET, by.toNanos());
     }
 
-    /** Each sync takes so much longer. */
+    /** Delays each sync by this duration. */
     public void slowSyncs(Duration by) {
         fields.putLong(DELAY, by.toNanos());
     }
 
-    /** So many syncs fail with EIO. */
+    /** Makes this many of the next syncs fail with EIO. */
     public void failSyncs(int times) {
         fields.putLong(ERRORS, times);
     }
 
-    /** Syncs say that they were done, and do nothing. */
+    /** Makes syncs report success without doing anything. */
     public void lieAboutSyncs(boolean lie) {
         fields.putLong(LIE, lie ? 1 : 0);
     }
 
-    /** All is as without it. */
+    /** Removes all faults. */
     public void heal() {
         for (int field : new int[] {OFFSET, STROBE, DELAY, ERRORS, LIE}) {
             fields.putLong(field, 0);
@@ -123,22 +126,22 @@ public final class Shim {
         return fields.get(HEADER_BYTES + Math.toIntExact(number)) != 0;
     }
 
-    /** How often a wrong time was told. */
+    /** The number of clock reads that returned a shifted time. */
     public long shifted() {
         return fields.getLong(SHIFTED);
     }
 
-    /** How many syncs were slow. */
+    /** The number of delayed syncs. */
     public long delayed() {
         return fields.getLong(DELAYED);
     }
 
-    /** How many syncs failed. */
+    /** The number of failed syncs. */
     public long failed() {
         return fields.getLong(FAILED);
     }
 
-    /** How many syncs did nothing. */
+    /** The number of skipped syncs. */
     public long lied() {
         return fields.getLong(LIED);
     }

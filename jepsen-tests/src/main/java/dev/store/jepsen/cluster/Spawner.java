@@ -16,16 +16,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Starts processes that never outlive this JVM: an orderly end kills them in a shutdown hook, and where
- * {@code setpriv} exists the kernel kills them when this JVM is killed itself.
+ * Starts processes that do not outlive this JVM. A shutdown hook kills them on a normal exit. Where {@code setpriv} is
+ * installed, the kernel also kills them when this JVM is killed.
  */
 public final class Spawner {
     private static final Path SETPRIV = Path.of("/usr/bin/setpriv");
     private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
 
     /**
-     * The parent-death signal is tied to the thread that forked, not to its process (prctl(2)): so all children come from
-     * one thread that lives as long as the JVM.
+     * The thread that starts all child processes, which lives as long as the JVM. The parent-death signal is tied to
+     * the thread that forked, not to its process (prctl(2)).
      */
     private static final ExecutorService FORKER = Executors.newSingleThreadExecutor(task -> {
         Thread thread = new Thread(task, "jepsen-forker");
@@ -40,7 +40,7 @@ public final class Spawner {
 
     private Spawner() {}
 
-    /** Starts a process; its output and errors are appended to a file. */
+    /** Starts a process and appends its standard output and standard error to a file. */
     public static Process start(List<String> command, Path folder, File output, java.util.Map<String, String> env) {
         List<String> tied = new ArrayList<>();
         if (Files.isExecutable(SETPRIV)) {
@@ -84,12 +84,12 @@ public final class Spawner {
         }
     }
 
-    /** Whether each thread of a process has been stopped by a signal: state T of proc(5). */
+    /** Whether every thread of a process has been stopped by a signal (state T in proc(5)). */
     static boolean isStopped(long pid) {
         try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
             return threads.allMatch(Spawner::isStoppedThread);
         } catch (IOException e) {
-            throw new RigException("cannot see the threads of process " + pid, e);
+            throw new RigException("cannot list the threads of process " + pid, e);
         }
     }
 
@@ -98,7 +98,7 @@ public final class Spawner {
             String stat = Files.readString(thread.resolve("stat"), StandardCharsets.ISO_8859_1);
             return stat.charAt(stat.lastIndexOf(')') + 2) == 'T';
         } catch (IOException e) {
-            // It has ended since the folder was listed.
+            // The thread may have exited since the directory was listed.
             return !Files.exists(thread);
         }
     }

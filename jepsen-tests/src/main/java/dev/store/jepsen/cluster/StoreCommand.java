@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** The command {@code store}, as somebody types it. */
+/** Runs the {@code store} command as a user would. */
 public final class StoreCommand {
     private static final Path GNU_ENV = Path.of("/usr/bin/env");
     private static final Duration LIMIT = Await.PATIENCE;
@@ -23,9 +23,9 @@ public final class StoreCommand {
     private int runs;
 
     /**
-     * The command with an environment of its own.
+     * Creates a runner with additional environment variables.
      *
-     * @param folder where it runs and where its output is kept
+     * @param folder the working directory, where the output is also saved
      */
     public StoreCommand(Distribution distribution, Path folder, Map<String, String> environment) {
         this.distribution = distribution;
@@ -34,20 +34,20 @@ public final class StoreCommand {
     }
 
     /**
-     * How a run ended.
+     * The result of a command.
      *
      * @param exitCode its exit code
-     * @param output what it printed, errors included
+     * @param output its standard output and standard error
      */
     public record Result(int exitCode, String output) {}
 
-    /** Runs it to its end. */
+    /** Runs the command and waits for it to exit. */
     public Result run(String... arguments) {
         File output = newOutput();
         return end(start(output, arguments), "store " + List.of(arguments), output);
     }
 
-    /** Runs a line in a shell, in which {@code bin/store} is the command. */
+    /** Runs a shell command line, in which {@code bin/store} stands for the command under test. */
     public Result shell(String line) {
         File output = newOutput();
         String typed = line.replace("bin/store", distribution.command().toString());
@@ -59,7 +59,7 @@ public final class StoreCommand {
             if (!process.waitFor(LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
                 process.destroyForcibly();
                 throw new RigException(
-                        what + " did not end within " + LIMIT + ": " + Files.readString(output.toPath()));
+                        what + " did not exit within " + LIMIT + ": " + Files.readString(output.toPath()));
             }
             return new Result(process.exitValue(), Files.readString(output.toPath()));
         } catch (IOException e) {
@@ -70,11 +70,11 @@ public final class StoreCommand {
         }
     }
 
-    /** Starts it and goes on. */
+    /** Starts the command without waiting for it. */
     public Process start(File output, String... arguments) {
         List<String> command = new ArrayList<>();
         if (Files.isExecutable(GNU_ENV)) {
-            // What a shell starts in the background, this JVM perhaps, ignores ^C, and so would its children.
+            // If a shell started this JVM in the background, it ignores SIGINT, and its children would inherit that.
             command.addAll(List.of(GNU_ENV.toString(), "--default-signal=INT"));
         }
         command.add(distribution.command().toString());
@@ -84,18 +84,18 @@ public final class StoreCommand {
 
     private Process spawn(File output, List<String> command) {
         Map<String, String> all = new java.util.HashMap<>(environment);
-        // The usual 5 s are for a machine with time to spare; whether a run passes must not depend on that.
+        // The default of 5 s assumes an idle machine. The result of a test must not depend on the machine's load.
         all.putIfAbsent("STORE_TIMEOUT", "30s");
         all.put("JAVA_HOME", System.getProperty("java.home"));
         return Spawner.start(command, folder, output, all);
     }
 
-    /** A file for the output of one run. */
+    /** Returns a new file for the output of one command. */
     public File newOutput() {
         return folder.resolve("run-" + ++runs + ".out").toFile();
     }
 
-    /** First port of a local cluster of three whose ports, ten for each node, are all free. */
+    /** Finds 30 consecutive free ports, ten for each node of a three-node local cluster, and returns the first. */
     public static int freeBasePort() {
         for (int i = 0; i < 1_000; i++) {
             int base = Ports.free();
@@ -107,6 +107,6 @@ public final class StoreCommand {
                 return base;
             }
         }
-        throw new RigException("no 30 free ports in a row");
+        throw new RigException("cannot find 30 consecutive free ports");
     }
 }

@@ -1,4 +1,4 @@
-/** Real clusters of real processes: started, hurt and cleaned up. */
+/** Starts and cleans up clusters of real processes, with networks, disks and clocks that accept injected faults. */
 @NullMarked
 package dev.store.jepsen.cluster;
 

@@ -4,48 +4,50 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation from its beginning to its end.
+ * One operation in a history: an invocation paired with its completion.
  *
- * @param begin the line of its invocation
- * @param end the line of its completion, or null if none was written: then its outcome is unknown
+ * @param begin the invocation
+ * @param end the completion, or null if none was recorded, in which case the outcome is unknown
  */
 public record Call(Op begin, @Nullable Op end) {
-    /** OK, FAIL, or INFO where nothing is known. */
+    /** OK, FAIL, or INFO if the outcome is unknown. */
     public OpType outcome() {
         return end == null ? OpType.INFO : end.type();
     }
 
-    /** What was done. */
+    /** The function, such as {@code read}. */
     public String f() {
         return begin.f();
     }
 
-    /** The key it is about; empty if none was written down. */
+    /** The key of the operation, or an empty string if none was recorded. */
     public String key() {
         return begin.extra().get("key") instanceof String key ? key : "";
     }
 
-    /** The argument. */
+    /** The value of the invocation. */
     public @Nullable Object argument() {
         return begin.value();
     }
 
-    /** The answer; null where there is none. */
+    /** The value of the completion, or null. */
     public @Nullable Object answer() {
         return end == null ? null : end.value();
     }
 
-    /** Further facts of the completion. */
+    /** The additional fields of the completion. */
     public Map<String, Object> facts() {
         return end == null ? Map.of() : end.extra();
     }
 
-    /** A number among the facts, or -1. */
+    /** The value of a numeric field of the completion, or -1. */
     public long number(String fact) {
         return facts().get(fact) instanceof Long number ? number : -1;
     }
 
-    /** Place in real time after which the operation can have no effect; never for an unknown outcome. */
+    /**
+     * The history index after which the operation cannot take effect. {@code Long.MAX_VALUE} for an unknown outcome.
+     */
     public long endIndex() {
         return end == null || end.type() == OpType.INFO ? Long.MAX_VALUE : end.index();
     }

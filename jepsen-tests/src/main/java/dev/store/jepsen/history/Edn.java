@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The part of EDN that histories need: nil, booleans, integers, strings, keywords, vectors, and maps by keyword. */
+/**
+ * Reads and writes the subset of EDN, Jepsen's data format, that histories use: nil, booleans, integers, strings,
+ * keywords, vectors, and maps with keyword keys.
+ */
 final class Edn {
     private final String text;
     private int at;
@@ -15,20 +18,20 @@ final class Edn {
         this.text = text;
     }
 
-    /** The text of a value; the keys of maps are written as keywords. */
+    /** Formats a value. Map keys are written as keywords. */
     static String write(@Nullable Object value) {
         StringBuilder out = new StringBuilder();
         write(value, out);
         return out.toString();
     }
 
-    /** The value of a text; throws IllegalArgumentException naming the place where it is not understood. */
+    /** Parses a value. Throws IllegalArgumentException with the position of a syntax error. */
     static @Nullable Object read(String text) {
         Edn reader = new Edn(text);
         Object value = reader.value();
         reader.skipBlanks();
         if (reader.at < text.length()) {
-            throw reader.unexpected("the end");
+            throw reader.unexpected("end of input");
         }
         return value;
     }
@@ -191,7 +194,7 @@ final class Edn {
     }
 
     private IllegalArgumentException unexpected(String expected) {
-        String found = at < text.length() ? "'" + text.charAt(at) + "'" : "the end";
+        String found = at < text.length() ? "'" + text.charAt(at) + "'" : "end of input";
         return new IllegalArgumentException(found + " at " + at + " (expected: " + expected + ")");
     }
 }

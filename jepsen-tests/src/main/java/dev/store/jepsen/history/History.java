@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Everything that was done and seen in a run, in order of real time.
+ * A Jepsen history: the invocations and completions of all operations of a run, in real-time order.
  *
- * @param ops the lines, in order of their index
+ * @param ops the events, ordered by index
  */
 public record History(List<Op> ops) {
     private static final Gson GSON = new GsonBuilder()
@@ -39,7 +39,7 @@ public record History(List<Op> ops) {
             if (op.type() == OpType.INVOKE) {
                 if (open.put(op.process(), op) != null) {
                     throw new IllegalArgumentException(
-                            "process " + op.process() + " begins two operations at once at index " + op.index());
+                            "process " + op.process() + " invokes two concurrent operations at index " + op.index());
                 }
                 places.put(op.process(), calls.size());
                 calls.add(new Call(op, null));
@@ -48,7 +48,7 @@ public record History(List<Op> ops) {
                 Integer place = places.get(op.process());
                 if (begin == null || place == null) {
                     throw new IllegalArgumentException(
-                            "process " + op.process() + " ends an operation it did not begin at index " + op.index());
+                            "process " + op.process() + " completes an operation that it did not invoke at index " + op.index());
                 }
                 calls.set(place, new Call(begin, op));
             }
@@ -56,18 +56,18 @@ public record History(List<Op> ops) {
         return calls;
     }
 
-    /** The operations of some kinds, in order of invocation. */
+    /** The operations with one of these functions, in order of invocation. */
     public List<Call> calls(String... fs) {
         List<String> wanted = List.of(fs);
         return calls().stream().filter(call -> wanted.contains(call.f())).toList();
     }
 
-    /** How many operations ended in this way. */
+    /** The number of operations with this outcome. */
     public long count(OpType outcome) {
         return calls().stream().filter(call -> call.outcome() == outcome).count();
     }
 
-    /** Writes {@code history.edn}, one map a line, and {@code history.json}, one object a line, into a folder. */
+    /** Writes {@code history.edn} and {@code history.json} into a directory, each with one event per line. */
     public void writeTo(Path folder) {
         try {
             Files.createDirectories(folder);
@@ -89,7 +89,7 @@ public record History(List<Op> ops) {
             for (String line : Files.readAllLines(edn)) {
                 if (!line.isBlank()) {
                     if (!(Edn.read(line) instanceof Map<?, ?> map)) {
-                        throw new IllegalArgumentException(edn + ": " + line + " (expected: one map a line)");
+                        throw new IllegalArgumentException(edn + ": " + line + " (expected: one map per line)");
                     }
                     ops.add(Op.ofMap(map));
                 }

@@ -7,15 +7,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One line of a history.
+ * One event of a history: the invocation or the completion of an operation.
  *
- * @param index place in the history, from 0; the order of indexes is the order of real time
- * @param time nanoseconds since the history began
- * @param process the single-threaded process that acts; never again after an {@link OpType#INFO}
- * @param type what the line says
- * @param f what is done, such as {@code read}
- * @param value argument or answer: null, Boolean, Long, String, List or Map of such
- * @param extra further facts, such as {@code revision}, {@code node} and {@code error}
+ * @param index the position in the history, from 0; indexes are in real-time order
+ * @param time nanoseconds since the start of the history
+ * @param process the single-threaded logical client; it is never reused after an {@link OpType#INFO}
+ * @param type whether this is an invocation, or which outcome the operation had
+ * @param f the function, such as {@code read}
+ * @param value the argument or result: null, Boolean, Long, String, or a List or Map of these
+ * @param extra additional fields, such as {@code revision}, {@code node} and {@code error}
  */
 public record Op(
         long index,
@@ -32,7 +32,7 @@ public record Op(
         extra = Map.copyOf(extra);
     }
 
-    /** The line as a map with Jepsen's keys first and the further facts in order of name. */
+    /** Converts the event to a map, with Jepsen's keys first and then the additional fields by name. */
     public Map<String, @Nullable Object> toMap() {
         Map<String, @Nullable Object> map = new LinkedHashMap<>();
         map.put("process", process);
@@ -45,7 +45,7 @@ public record Op(
         return map;
     }
 
-    /** The line that such a map stands for. */
+    /** The inverse of {@link #toMap}. */
     static Op ofMap(Map<?, ?> map) {
         Map<String, Object> extra = new TreeMap<>();
         map.forEach((key, value) -> {

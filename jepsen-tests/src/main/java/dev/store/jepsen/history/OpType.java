@@ -1,14 +1,14 @@
 package dev.store.jepsen.history;
 
-/** What a line of a history says about an operation; the names are Jepsen's. */
+/** The type of an event in a history, with Jepsen's names. */
 public enum OpType {
-    /** The operation begins. */
+    /** The operation was invoked. */
     INVOKE("invoke"),
-    /** It took effect and this is its answer. */
+    /** The operation succeeded, and the event has its result. */
     OK("ok"),
-    /** It certainly changed nothing. */
+    /** The operation definitely had no effect. */
     FAIL("fail"),
-    /** It may have taken effect, or may still: its process never acts again. */
+    /** The outcome is unknown: the operation may have taken effect, or may do so later. Its process is retired. */
     INFO("info");
 
     private final String word;

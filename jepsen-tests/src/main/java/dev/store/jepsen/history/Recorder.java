@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a history down while it happens. Safe for use by many threads: the order of lines is an order of real time,
- * since a line is added before a call is sent and after its answer has come.
+ * Records a history during a run. Thread-safe. Events are in real-time order, because an invocation is recorded before
+ * the request is sent, and a completion after the response has arrived.
  */
 public final class Recorder {
     private final List<Op> ops = new ArrayList<>();
@@ -17,7 +17,7 @@ public final class Recorder {
     private final long startNanos;
     private final AtomicLong nextProcess;
 
-    /** The beginning of a history. */
+    /** Starts an empty history. */
     public Recorder() {
         this(System.nanoTime(), new AtomicLong());
     }
@@ -27,29 +27,29 @@ public final class Recorder {
         this.nextProcess = nextProcess;
     }
 
-    /** A further history, by the same clock: it holds what is written into it, and from now on all that is written here. */
+    /** Creates a child history with the same clock. It gets its own events and all later events of this recorder. */
     public Recorder part() {
         Recorder part = new Recorder(startNanos, nextProcess);
         parts.add(part);
         return part;
     }
 
-    /** A new process, to be used by one thread. */
+    /** Creates a logical process, for use by one thread. */
     public Worker worker() {
         return new Worker(this, freshProcess());
     }
 
-    /** The time of the history now, in nanoseconds since it began. */
+    /** Nanoseconds since the start of the history. */
     public long nanos() {
         return System.nanoTime() - startNanos;
     }
 
-    /** How many lines of this type there are so far. */
+    /** The number of events of this type so far. */
     public synchronized long count(OpType type) {
         return ops.stream().filter(op -> op.type() == type).count();
     }
 
-    /** What was recorded so far. */
+    /** The history so far. */
     public synchronized History history() {
         return new History(ops);
     }
@@ -68,7 +68,7 @@ public final class Recorder {
         ops.add(new Op(ops.size(), System.nanoTime() - startNanos, process, type, f, value, extra));
     }
 
-    /** One process at a time; becomes a new one after an unknown outcome, as Jepsen's do. */
+    /** Records the operations of one thread. As in Jepsen, it takes a new process number after an unknown outcome. */
     public static final class Worker {
         private final Recorder recorder;
         private long process;
@@ -80,24 +80,24 @@ public final class Recorder {
             this.process = process;
         }
 
-        /** An operation begins. */
+        /** Records an invocation. */
         public void invoke(String what, @Nullable Object value, Map<String, Object> extra) {
             f = what;
             argument = value;
             recorder.add(process, OpType.INVOKE, what, value, extra);
         }
 
-        /** It took effect. */
+        /** Records that the operation succeeded. */
         public void ok(@Nullable Object value, Map<String, Object> extra) {
             recorder.add(process, OpType.OK, f, value, extra);
         }
 
-        /** It certainly changed nothing. */
+        /** Records that the operation definitely had no effect. */
         public void fail(String error, Map<String, Object> extra) {
             recorder.add(process, OpType.FAIL, f, argument, with(extra, error));
         }
 
-        /** It may have taken effect. */
+        /** Records that the outcome is unknown. */
         public void info(String error, Map<String, Object> extra) {
             recorder.add(process, OpType.INFO, f, argument, with(extra, error));
             process = recorder.freshProcess();

@@ -1,4 +1,4 @@
-/** What clients did and saw, written down in Jepsen's form. */
+/** Records, reads and writes histories of client operations in Jepsen's format. */
 @NullMarked
 package dev.store.jepsen.history;
 

@@ -26,8 +26,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Deletions of very many entries by one request or by the end of one lease. Each is done, or refused with a word before any
- * of it is; what kills one member would kill all, again at each start, since it stands in the log.
+ * Faults that delete very many keys at once, by one request or by the expiry of one lease.
+ *
+ * <p>A deletion must either complete or be rejected before it changes anything. It is in the Raft log, so a deletion
+ * that crashed one member would crash all members, and again at every restart.
  */
 final class BulkHarm {
     private static final Duration CALL = Duration.ofSeconds(60);
@@ -39,7 +41,7 @@ final class BulkHarm {
 
     private BulkHarm() {}
 
-    /** All that was prepared; without such, or the next time, what it puts before. */
+    /** Deletes the whole prepared state. If there is none, or it was already deleted, writes keys to delete first. */
     static String delete(Scene scene) {
         String prefix = PreparedState.PREFIX;
         if (count(scene, prefix) == 0) {
@@ -50,7 +52,7 @@ final class BulkHarm {
         DeleteRequest request = DeleteRequest.newBuilder()
                 .setDelete(Delete.newBuilder().setKeys(selector(prefix)))
                 .build();
-        String answer = Await.answer(Scene.HEAL, "an answer to a deletion of " + before + " entries", () -> {
+        String answer = Await.answer(Scene.HEAL, "a response to the deletion of " + before + " entries", () -> {
             try {
                 return Optional.of("deleted: "
                         + client(scene).kv(CALL).delete(request).getResult().getDeleted());
@@ -58,13 +60,13 @@ final class BulkHarm {
                 ErrorCode code = GrpcErrors.fromGrpc(e).code();
                 return code.retryable() || code.outcome() != ErrorCode.Outcome.DEFINITE
                         ? Optional.empty()
-                        : Optional.of("refused: " + code);
+                        : Optional.of("rejected: " + code);
             }
         });
         long after = count(scene, prefix);
         if (after != 0 && after != before) {
             throw new RigException(
-                    "a deletion of " + before + " entries was " + answer + ", and " + after + " are left");
+                    "a deletion of " + before + " entries was " + answer + ", and " + after + " remain");
         }
         return "a deletion of " + before + " entries was " + answer;
     }
@@ -77,14 +79,14 @@ final class BulkHarm {
                         .lease(CALL)
                         .grant(LeaseGrantRequest.newBuilder().setTtlMs(LEASE_MS).build())
                         .getLeaseId()));
-        // Beside other workloads the puts take longer than the lease lives.
+        // Keep the lease alive: when other workloads are running, the puts take longer than its TTL.
         try (Fronts fronts = new Fronts(scene.cluster().nodes());
                 StoreClient owner = fronts.client().build()) {
             var unused = owner.leases().keepAlive(lease);
             put(scene, Limits.LEASE_KEYS, lease);
         }
-        Await.until(Scene.HEAL, "the end of a full lease", () -> count(scene, PREFIX) == 0);
-        return Limits.LEASE_KEYS + " entries ended with their lease";
+        Await.until(Scene.HEAL, "the expiry of a lease with the maximum number of keys", () -> count(scene, PREFIX) == 0);
+        return Limits.LEASE_KEYS + " entries expired with their lease";
     }
 
     private static void put(Scene scene, int keys, long lease) {
@@ -102,10 +104,10 @@ final class BulkHarm {
 
                 Await.until(
                         Scene.HEAL,
-                        "entries from " + from,
+                        "the write of the entries from " + from,
                         () -> client(scene).kv(CALL).txn(request).isInitialized());
             } catch (RigException e) {
-                throw new NoBiteException("not enough entries for the fault: " + e.getMessage());
+                throw new NoBiteException("cannot write enough entries for the fault: " + e.getMessage());
             }
         }
     }

@@ -24,8 +24,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Clients that are killed, and that read nothing for a while. What becomes of them is judged here, since they are no part of
- * the history: what a dead one held is given to another, not too early, and a slow one is told everything.
+ * Faults that kill or pause client processes.
+ *
+ * <p>These clients are not in the history, so this class checks the results itself. A dead client's lock must pass to
+ * the next owner, but not before its lease expires. A slow watcher must receive every event.
  */
 final class ClientHarm {
     private static final Duration CALL = Duration.ofSeconds(5);
@@ -34,7 +36,10 @@ final class ClientHarm {
     private static final String PATIENCE = "1m";
     private static final String NEXT = "the-next";
 
-    /** Many times what HTTP/2 lets a server send to a client that reads nothing, which is 64 KiB. */
+    /**
+     * The number of 64 KiB values to write. That is many times the 64 KiB which HTTP/2 flow control lets a server send
+     * to a client that does not read.
+     */
     private static final int UNREAD = 24;
 
     private static final ByteString VALUE = ByteString.copyFrom(new byte[64 * 1024]);
@@ -48,7 +53,7 @@ final class ClientHarm {
                         scene.cluster(), "lock", lock, "--ttl", TTL_SECONDS + "s", "--timeout", PATIENCE);
                 ClientProcess watcher = ClientProcess.start(
                         scene.cluster(), "watch", "", "--from-key", "-o", "json", "--timeout", PATIENCE)) {
-            owner.await(Scene.HEAL, lock + " held", () -> holder(scene, lock).isPresent());
+            owner.await(Scene.HEAL, lock + " to be held", () -> holder(scene, lock).isPresent());
             watcher.await(Scene.HEAL, "a watch", () -> WatchOutput.begun(watcher.lines()));
             LockHolder held = Await.answer(Scene.HEAL, "the owner of " + lock, () -> holder(scene, lock));
 
@@ -56,20 +61,20 @@ final class ClientHarm {
             owner.kill();
             watcher.kill();
 
-            LockResponse next = Await.answer(Scene.HEAL, lock + " for another owner", () -> lockNext(scene, lock));
+            LockResponse next = Await.answer(Scene.HEAL, lock + " to be granted to another owner", () -> lockNext(scene, lock));
             Duration after = Duration.ofNanos(System.nanoTime() - left.askedNanos());
             if (after.compareTo(left.time()) < 0) {
-                throw new RigException(lock + " was given to another after " + after.toMillis()
-                        + " ms, when the lease of its dead owner " + held + " had "
+                throw new RigException(lock + " was granted to another owner after " + after.toMillis()
+                        + " ms, although the lease of its dead owner " + held + " had "
                         + left.time().toMillis() + " ms left");
             }
             if (next.getToken() <= held.getToken()) {
-                throw new RigException(lock + ": token " + next.getToken() + " after " + held.getToken());
+                throw new RigException(lock + ": token " + next.getToken() + " is not greater than the previous token " + held.getToken());
             }
             unlock(scene, lock, next);
-            return owner + " and " + watcher + " are gone; the lock, whose lease had "
+            return owner + " and " + watcher + " were killed; the lock, whose lease had "
                     + left.time().toMillis()
-                    + " ms left, was another's after " + after.toMillis() + " ms";
+                    + " ms left, was granted to another owner after " + after.toMillis() + " ms";
         }
     }
 
@@ -89,7 +94,7 @@ final class ClientHarm {
             }
             scene.last(0, 2_000);
             if (told(watcher).size() != before) {
-                throw new NoBiteException(watcher + " prints although it is stopped: the fault did not bite");
+                throw new NoBiteException(watcher + " printed output while paused: the fault had no effect");
             }
             watcher.resume();
 
@@ -99,19 +104,19 @@ final class ClientHarm {
                     "revision " + last + " from " + watcher,
                     () -> WatchOutput.last(told(watcher)) >= last || !watcher.isRunning());
             return WatchOutput.judge(watcher.toString(), written, watcher.lines())
-                    + " after it had read nothing while " + UNREAD + " changes of " + VALUE.size()
-                    + " bytes were made";
+                    + " after being paused during " + UNREAD + " writes of " + VALUE.size()
+                    + " bytes";
         }
     }
 
-    /** How long a lease lives at least, from just before it was asked for. */
+    /** A lower bound on a lease's remaining time, counted from just before the request for it was sent. */
     private record TimeLeft(long askedNanos, Duration time) {}
 
     private static TimeLeft timeLeft(Scene scene, LockHolder held) {
         LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder()
                 .setLeaseId(held.getLeaseId())
                 .build();
-        return Await.answer(Scene.HEAL, "the time left of " + held, () -> {
+        return Await.answer(Scene.HEAL, "the remaining TTL of " + held, () -> {
             long asked = System.nanoTime();
             try {
                 long ms =
@@ -119,7 +124,7 @@ final class ClientHarm {
                 return Optional.of(new TimeLeft(asked, Duration.ofMillis(ms)));
             } catch (StatusRuntimeException e) {
                 if (e.getStatus().getCode() == Status.Code.NOT_FOUND) {
-                    throw new NoBiteException(held + " had lost its lease before it was killed");
+                    throw new NoBiteException(held + " lost its lease before it was killed");
                 }
                 throw e;
             }
@@ -171,7 +176,7 @@ final class ClientHarm {
                 .setLeaseId(held.getLeaseId())
                 .setToken(held.getToken())
                 .build();
-        Await.until(Scene.HEAL, "an answer to the unlock of " + lock, () -> locks(scene, CALL)
+        Await.until(Scene.HEAL, "a response to the unlock of " + lock, () -> locks(scene, CALL)
                 .unlock(request)
                 .isInitialized());
     }

@@ -9,7 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Faults that overlap in time. Some defects need several at once, and never show when they come one after the other. */
+/** Faults that overlap in time. Some bugs need several faults at once, and never appear when faults are sequential. */
 final class CombinedFaults {
     private static final Duration STALL = Duration.ofSeconds(60);
     private static final Duration IN_FLIGHT = Duration.ofMillis(600);
@@ -25,7 +25,7 @@ final class CombinedFaults {
         return overlap(scene, 3);
     }
 
-    /** Starts random disruptions one after the other, lets them last together, and ends them in random order. */
+    /** Starts random disruptions one by one, keeps them all active for a while, and stops them in random order. */
     private static String overlap(Scene scene, int count) {
         List<Disruption> all = new ArrayList<>(List.of(Disruption.values()));
         Collections.shuffle(all, scene.random());
@@ -76,7 +76,9 @@ final class CombinedFaults {
                 + successor;
     }
 
-    /** Stalls the disk, delays the connection that carries entries, and resets the others. Returns how many it has reset. */
+    /**
+     * Stalls the disk, delays the connection that carries entries, and resets the others. Returns the number of resets.
+     */
     private static int stallAndReset(Scene scene, Node follower) {
         int resets = 0;
         for (int i = 0; i < RESETS; i++) {

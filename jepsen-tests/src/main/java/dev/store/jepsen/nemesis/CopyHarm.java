@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Data folders that are copied while their nodes are down, and started beside the originals at other addresses. The copies may
- * be a cluster of their own or refuse to run, but nothing that is put there may reach the original.
+ * Faults that copy the data directories of stopped nodes, and run the copies next to the originals at other addresses.
+ * The copies may form a separate cluster or refuse to run, but no write to a copy may reach the original cluster.
  */
 final class CopyHarm {
     private static final Duration CALL = Duration.ofSeconds(3);
-    /** A copy that neither takes a write nor ends for so long refuses. */
+    /** A copy that neither accepts a write nor exits within this time counts as refusing writes. */
     private static final Duration ENOUGH = Duration.ofSeconds(12);
 
     private CopyHarm() {}
@@ -45,7 +45,7 @@ final class CopyHarm {
                 seen.add(write(scene, copy));
             }
             scene.cluster().awaitReady(Scene.HEAL);
-            return "copies beside their originals: " + String.join("; ", seen);
+            return "copies started next to their originals: " + String.join("; ", seen);
         }
     }
 
@@ -55,28 +55,28 @@ final class CopyHarm {
                 .setPut(Put.newBuilder().setKey(key).setValue(key))
                 .build();
         long end = System.nanoTime() + ENOUGH.toNanos();
-        String answer = Await.answer(Scene.HEAL, "an answer of the copy " + copy, () -> {
+        String answer = Await.answer(Scene.HEAL, "a response from the copy " + copy, () -> {
             if (!copy.isRunning()) {
                 return Optional.of("refused to run");
             }
             try {
-                return Optional.of("took revision "
+                return Optional.of("accepted a write at revision "
                         + copy.client().kv(CALL).put(put).getHeader().getRevision());
             } catch (StatusRuntimeException e) {
                 return System.nanoTime() < end
                         ? Optional.empty()
-                        : Optional.of("took no write: " + e.getStatus().getCode());
+                        : Optional.of("rejected writes: " + e.getStatus().getCode());
             }
         });
         GetRequest get = GetRequest.newBuilder().setKey(key).build();
-        boolean there = Await.answer(Scene.HEAL, "an answer to a get", () -> {
+        boolean there = Await.answer(Scene.HEAL, "a response to a get", () -> {
             KVBlockingStub original =
                     scene.cluster().awaitLeader(Scene.HEAL).client().kv(CALL);
             return Optional.of(original.get(get).hasEntry());
         });
         if (there) {
-            throw new RigException(key.toStringUtf8() + ", which was put at the copy " + copy
-                    + ", stands in the original; the copy " + answer);
+            throw new RigException(key.toStringUtf8() + ", which was written to the copy " + copy
+                    + ", appeared in the original cluster; the copy " + answer);
         }
         return copy + " " + answer;
     }

@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * More clients than a node takes connections, which go away again. Meanwhile another member connects to it anew; when the
- * crowd has gone, both must serve whoever was refused.
+ * A fault that opens more client connections than a node allows, and then closes them. Meanwhile another member
+ * restarts and must reconnect to the node. Afterwards, the node must serve that member and the rejected clients.
  */
 final class CrowdHarm {
     private static final Duration CALL = Duration.ofSeconds(5);
@@ -38,17 +38,17 @@ final class CrowdHarm {
             }
             if (refused == 0 || !isRefused(late)) {
                 throw new NoBiteException(
-                        crowded + " took " + clients + " connections and one more: the fault did not bite");
+                        crowded + " accepted " + clients + " connections and one more: the fault had no effect");
             }
             returning.kill();
             returning.start();
             scene.last(1_500, 3_000);
             crowd.forEach(NodeClient::close);
             crowd.clear();
-            Await.until(Scene.HEAL, crowded + " to serve one that it had refused", () -> put(late));
+            Await.until(Scene.HEAL, crowded + " to serve a client that it had rejected", () -> put(late));
             Await.until(Scene.HEAL, returning + " to reach " + crowded, () -> put(returning.client()));
-            return refused + " of " + clients + " connections were refused by " + crowded.name() + " while "
-                    + returning.name() + " came back, and the late ones are served";
+            return refused + " of " + clients + " connections were rejected by " + crowded.name() + " while "
+                    + returning.name() + " restarted; both served requests afterwards";
         } finally {
             crowd.forEach(NodeClient::close);
             late.close();

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Networks that are cut, and lose packets; the proof is that packets were dropped. */
+/** Network partitions and packet loss. The count of dropped packets is the evidence that a fault took effect. */
 final class CutHarm {
     private static final int FLAPS = 8;
     private static final int LOSS_PERCENT = 20;
@@ -27,7 +27,7 @@ final class CutHarm {
         Node victim = scene.anyNode();
         List<Node> others = new ArrayList<>(scene.cluster().live());
         others.remove(victim);
-        return cut(scene, () -> separate(scene, List.of(victim), others), () -> victim.name() + " was alone");
+        return cut(scene, () -> separate(scene, List.of(victim), others), () -> victim.name() + " was isolated");
     }
 
     static String halves(Scene scene) {
@@ -41,7 +41,10 @@ final class CutHarm {
         return cut(scene, () -> separate(scene, minority, majority), () -> scene.anotherLeads(leader));
     }
 
-    /** With nodes in a circle, each keeps the nearest ones that make a majority with it, half on each side. */
+    /**
+     * Jepsen's majorities ring: nodes form a circle, and each reaches only the nearest neighbors that give it a
+     * majority.
+     */
     static String ring(Scene scene) {
         List<Node> circle = scene.shuffled();
         return circle.size() == 3 ? bridge(scene, circle) : ring(scene, circle);
@@ -62,12 +65,13 @@ final class CutHarm {
                         }
                     }
                 },
-                () -> "each of " + ProcessHarm.names(circle) + " saw only its neighbors");
+                () -> "each of " + ProcessHarm.names(circle) + " could reach only its neighbors");
     }
 
     /**
-     * Three in a circle are all neighbors: instead two of them see only the third. One of the two is the leader, because
-     * two followers have nothing to say to each other, and nobody would notice.
+     * Jepsen's bridge partition, in which two nodes reach only the third. It replaces the ring for three nodes, which
+     * are all neighbors. One of the two is the leader, because followers do not communicate and would not notice a
+     * partition.
      */
     private static String bridge(Scene scene, List<Node> three) {
         Node leader = scene.cluster().leader();
@@ -77,7 +81,7 @@ final class CutHarm {
         return cut(
                 scene,
                 () -> separate(scene, List.of(leader), List.of(apart)),
-                () -> leader.name() + " and " + apart.name() + " saw only "
+                () -> leader.name() + " and " + apart.name() + " could reach only "
                         + followers.get(1).name());
     }
 
@@ -106,7 +110,7 @@ final class CutHarm {
         } finally {
             network(scene).heal();
         }
-        return dropProof(scene, before) + ", " + victim.name() + " cut off " + FLAPS + " times";
+        return dropProof(scene, before) + ", " + victim.name() + " was isolated " + FLAPS + " times";
     }
 
     static String lossy(Scene scene) {
@@ -123,7 +127,7 @@ final class CutHarm {
                 },
                 () -> {
                     Await.pass(Duration.ofSeconds(3));
-                    return LOSS_PERCENT + " % lost";
+                    return LOSS_PERCENT + " % packet loss";
                 });
     }
 
@@ -155,7 +159,7 @@ final class CutHarm {
     private static String dropProof(Scene scene, long before) {
         long now = dropped(scene);
         if (now == before) {
-            throw new NoBiteException("no packet was dropped: the fault did not bite");
+            throw new NoBiteException("no packet was dropped: the fault had no effect");
         }
         return (now - before) + " packets dropped";
     }

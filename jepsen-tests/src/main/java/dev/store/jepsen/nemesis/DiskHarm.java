@@ -5,7 +5,7 @@ import dev.store.jepsen.cluster.Node;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Disks that are full, and power that is lost. */
+/** Full disks and power losses. */
 final class DiskHarm {
     private static final long MIB = 1024 * 1024;
 
@@ -17,10 +17,10 @@ final class DiskHarm {
         try {
             long free = victim.disk().freeBytes();
             if (free > MIB) {
-                throw new NoBiteException(free + " bytes free on " + victim + ": the fault did not bite");
+                throw new NoBiteException(free + " bytes free on " + victim + ": the fault had no effect");
             }
             scene.last(3_000, 6_000);
-            return victim.name() + " had " + free + " bytes free, and " + (victim.isRunning() ? "runs" : "has stopped");
+            return victim.name() + " had " + free + " bytes free, and " + (victim.isRunning() ? "is running" : "has exited");
         } finally {
             victim.disk().free();
             scene.last(500, 1_000);

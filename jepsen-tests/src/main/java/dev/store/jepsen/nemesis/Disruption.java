@@ -10,8 +10,10 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * A fault whose start and end are separate steps, so that it can overlap with others. A start returns once it has shown an
- * effect. They are declared in the order in which they must start: the later ones stop the traffic that the earlier ones need.
+ * A fault with separate start and stop steps, so that it can overlap with others.
+ *
+ * <p>A start returns once the fault has taken effect. The constants are declared in the order in which they must start,
+ * because the later ones stop the traffic that the earlier ones need.
  */
 enum Disruption {
     SLOW_SYNCS {
@@ -19,7 +21,7 @@ enum Disruption {
         Started start(Scene scene, Node node) {
             Duration by = Duration.ofMillis(100 + scene.random().nextInt(1_400));
             awaitEffect(node.shim()::delayed, () -> node.shim().slowSyncs(by));
-            return new Started("syncs of " + node.name() + " took " + by.toMillis() + " ms more", () -> node.shim()
+            return new Started("syncs of " + node.name() + " took " + by.toMillis() + " ms longer", () -> node.shim()
                     .slowSyncs(Duration.ZERO));
         }
     },
@@ -29,7 +31,7 @@ enum Disruption {
             Link link = busyLink(scene);
             Duration by = Duration.ofMillis(20 + scene.random().nextInt(300));
             awaitEffect(link::held, () -> link.slow(by, by));
-            return new Started("a follower's connections were " + by.toMillis() + " ms slower", link::heal);
+            return new Started("a follower's connections were delayed by " + by.toMillis() + " ms", link::heal);
         }
     },
     RESET_ONE_CONNECTION {
@@ -44,12 +46,12 @@ enum Disruption {
             return new Started("one connection to a follower was reset " + times + " times", () -> {});
         }
     },
-    /** The connection never recovers: the members must notice and replace it. */
+    /** Blackholes one connection permanently. The members must detect that and replace the connection. */
     SILENCE_ONE_CONNECTION {
         @Override
         Started start(Scene scene, Node node) {
             anyConnection(scene, busyLink(scene)).die();
-            return new Started("one connection to a follower fell silent for good", () -> {});
+            return new Started("one connection to a follower was blackholed permanently", () -> {});
         }
     },
     CLOCK_JUMP {
@@ -68,7 +70,7 @@ enum Disruption {
                     .filter(other -> !other.equals(node))
                     .toList();
             awaitEffect(() -> CutHarm.dropped(scene), () -> CutHarm.separate(scene, List.of(node), others));
-            return new Started(node.name() + " was cut off", CutHarm.network(scene)::heal);
+            return new Started(node.name() + " was isolated", CutHarm.network(scene)::heal);
         }
     },
     PAUSE {
@@ -92,18 +94,18 @@ enum Disruption {
         }
     };
 
-    /** Longer than the interval of heartbeats, so that their connection counts as active. */
+    /** Longer than the heartbeat interval, so that the connection for heartbeats counts as active. */
     static final Duration RECENTLY = Duration.ofMillis(1_500);
 
     private static final Duration EFFECT_TIMEOUT = Duration.ofSeconds(30);
 
-    /** A disruption in progress: what it did, and how it ends. */
+    /** An active disruption: its description for the fault log, and the action that stops it. */
     record Started(String description, Runnable end) {}
 
-    /** Starts this on a running node; disruptions of connections choose a follower themselves. */
+    /** Starts this disruption on a running node. Disruptions of connections choose a follower instead. */
     abstract Started start(Scene scene, Node node);
 
-    /** Leaders receive no Raft traffic on their own port, so this is the link of a follower. */
+    /** The proxy of a random follower. The leader receives no Raft traffic on its own port. */
     private static Link busyLink(Scene scene) {
         List<Node> followers = scene.cluster().followers();
         return followers.get(scene.random().nextInt(followers.size())).raftLink();

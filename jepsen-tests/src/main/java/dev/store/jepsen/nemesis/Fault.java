@@ -3,57 +3,57 @@ package dev.store.jepsen.nemesis;
 import java.util.Locale;
 import java.util.Set;
 
-/** What can be done to a cluster, once. */
+/** The faults that the nemesis can inject. */
 public enum Fault {
-    /** SIGKILL of the leader, and its restart. */
+    /** Kills the leader with SIGKILL and restarts it. */
     KILL_LEADER(ProcessHarm::killLeader),
-    /** SIGKILL of any node, and its restart. */
+    /** Kills a random node with SIGKILL and restarts it. */
     KILL_ONE(ProcessHarm::killOne),
-    /** SIGKILL of a majority at once, and their restart. */
+    /** Kills a majority of the nodes at once with SIGKILL and restarts them. */
     KILL_MAJORITY(ProcessHarm::killMajority),
-    /** SIGKILL of all nodes at once, and their restart. */
+    /** Kills all nodes at once with SIGKILL and restarts them. */
     KILL_ALL(ProcessHarm::killAll),
-    /** SIGSTOP of the leader for longer than an election takes. */
+    /** Pauses the leader with SIGSTOP until another leader is elected. */
     PAUSE_LEADER(ProcessHarm::pauseLeader),
-    /** SIGSTOP of any node. */
+    /** Pauses a random node with SIGSTOP. */
     PAUSE_ONE(ProcessHarm::pauseOne),
-    /** SIGSTOP of a majority. */
+    /** Pauses a majority of the nodes with SIGSTOP. */
     PAUSE_MAJORITY(ProcessHarm::pauseMajority),
-    /** SIGSTOP of all nodes. */
+    /** Pauses all nodes with SIGSTOP. */
     PAUSE_ALL(ProcessHarm::pauseAll),
-    /** One node after the other is stopped in order and started again. */
+    /** Gracefully restarts the nodes, one at a time. */
     ROLLING_RESTART(ProcessHarm::rollingRestart),
-    /** Another node is told to lead. */
+    /** Transfers leadership to another node. */
     TRANSFER_LEADER(MemberHarm::transfer),
-    /** A node is removed, emptied and added again. */
+    /** Removes a member, deletes its data and adds it again. */
     REPLACE_MEMBER(MemberHarm::replace),
-    /** A member is replaced, and the old disk of the replaced one comes back. */
+    /** Replaces a member, and then starts it on the disk that it had before the replacement. */
     OLD_DISK(OldDiskHarm::comesBack),
-    /** A further node joins, votes and is removed. */
+    /** Adds an extra node, promotes it to voter and removes it. */
     ADD_AND_REMOVE_MEMBER(MemberHarm::addAndRemove),
-    /** A follower that missed more than the log holds is killed while it is brought back by a snapshot. */
+    /** Kills a follower while it catches up from a snapshot. */
     KILL_IN_SNAPSHOT(SnapshotHarm::killInTheMiddle),
-    /** The leader is cut off from all others. */
+    /** Isolates the leader from all other nodes. */
     CUT_LEADER(CutHarm::leader, Need.NAMESPACES),
-    /** Any node is cut off from all others. */
+    /** Isolates a random node from all other nodes. */
     CUT_ONE(CutHarm::one, Need.NAMESPACES),
-    /** Two halves, the leader in the smaller one. */
+    /** Splits the cluster in two, with the leader in the minority. */
     CUT_HALVES(CutHarm::halves, Need.NAMESPACES),
-    /** Each node sees a majority, and no two the same one. */
+    /** Partitions the network so that each node reaches a majority, but no two reach the same one. */
     CUT_RING(CutHarm::ring, Need.NAMESPACES),
-    /** What the leader sends is lost; what is sent to it arrives. */
+    /** An asymmetric partition: drops the packets that the leader sends, but not those that it receives. */
     CUT_ONE_WAY(CutHarm::oneWay, Need.NAMESPACES),
-    /** A node is cut off and joined again in quick succession. */
+    /** Isolates and reconnects the leader in quick succession. */
     CUT_FLAPPING(CutHarm::flapping, Need.NAMESPACES),
-    /** A part of all packets between nodes is lost. */
+    /** Drops a percentage of all packets between nodes. */
     LOSE_PACKETS(CutHarm::lossy, Need.NAMESPACES),
-    /** What nodes send each other comes late, each time differently. */
+    /** Adds delay and jitter to all traffic between nodes. */
     SLOW_LINKS(LinkHarm::slow, Need.LINKS),
-    /** Little fits through the connections of the leader. */
+    /** Limits the bandwidth of connections to the leader. */
     NARROW_LINKS(LinkHarm::narrow, Need.LINKS),
-    /** All connections between nodes are reset, again and again. */
+    /** Repeatedly resets all connections between nodes. */
     RESET_LINKS(LinkHarm::reset, Need.LINKS),
-    /** Connections to one node stay open and carry nothing. */
+    /** Blackholes the connections to one node: they stay open but deliver nothing. */
     DEAD_LINKS(LinkHarm::dead, Need.LINKS),
     /** Two randomly chosen faults overlap. */
     OVERLAP_TWO(CombinedFaults::two, Need.values()),
@@ -61,57 +61,57 @@ public enum Fault {
     OVERLAP_THREE(CombinedFaults::three, Need.values()),
     /** Entries are sent twice to the only follower while its disk stalls; then it and the leader lose power. */
     RESEND_TO_STALLED_DISK(CombinedFaults::resendToStalledDisk, Need.LINKS, Need.SHIMS, Need.DISKS),
-    /** The wall clock of each node jumps by up to an hour either way. */
+    /** Shifts each node's wall clock by up to an hour in either direction. */
     JUMP_CLOCKS(ShimHarm::jump, Need.SHIMS),
-    /** The wall clock of the leader jumps there and back once a second. */
+    /** Makes the leader's wall clock jump by an hour and back once per second. */
     STROBE_CLOCK(ShimHarm::strobe, Need.SHIMS),
-    /** The date is wrong at one start of a node, and right at the next. */
+    /** Starts a node with a wrong date, and then restarts it with the correct date. */
     START_WITH_WRONG_CLOCK(ShimHarm::startWrong, Need.SHIMS),
-    /** Syncs of one node, or of all, take long. */
+    /** Delays the syncs of the leader or of all nodes. */
     SLOW_SYNCS(ShimHarm::slowSyncs, Need.SHIMS),
-    /** A sync of one node fails. */
+    /** Makes one sync of a node fail. */
     FAIL_SYNC(ShimHarm::failSync, Need.SHIMS),
-    /** The disk of one node is full for a while. */
+    /** Fills the disk of one node for a few seconds. */
     FILL_DISK(DiskHarm::fill, Need.DISKS),
     /** One node loses power. */
     POWER_LOSS_ONE(DiskHarm::powerLossOfOne, Need.DISKS),
     /** All nodes lose power at once. */
     POWER_LOSS_ALL(DiskHarm::powerLossOfAll, Need.DISKS),
-    /** The end of one node's log is torn, as by a write that power loss cut short. */
+    /** Simulates a torn write at the end of one node's Raft log. */
     TEAR_LOG(FileHarm::tearLog),
-    /** Some bytes of a file of one node are other ones. */
+    /** Corrupts a few bytes in a file of one node. */
     FLIP_BYTES(FileHarm::flip),
-    /** A block of a file of one node is zero. */
+    /** Zeroes one block in a file of one node. */
     ZERO_BLOCK(FileHarm::zero),
-    /** A file of one node is cut off. */
+    /** Truncates a file of one node. */
     TRUNCATE_FILE(FileHarm::truncate),
-    /** The data folder of a node is moved, and it is started from there. */
+    /** Moves a node's data directory, and restarts the node from the new path. */
     MOVE_FOLDER(MoveHarm::folder),
-    /** A node gets another address. */
+    /** Changes the address of one node. */
     MOVE_ADDRESS(MoveHarm::oneAddress),
-    /** All nodes get other addresses at once. */
+    /** Changes the addresses of all nodes at once. */
     MOVE_ALL_ADDRESSES(MoveHarm::allAddresses),
-    /** The data folder of one node is copied, and the copy is started at another address beside the original. */
+    /** Copies one node's data directory, and runs the copy next to the original at another address. */
     COPY_ONE(CopyHarm::one),
-    /** The same with the data folders of all nodes. */
+    /** Like {@link #COPY_ONE}, for all nodes. */
     COPY_ALL(CopyHarm::all),
-    /** The cluster is restored from a snapshot while its clients live: what came after the snapshot is gone. */
+    /** Restores the cluster from a snapshot while its clients keep running. Writes after the snapshot are lost. */
     RESTORE_SNAPSHOT(RestoreHarm::restore),
-    /** Very many entries are deleted by one request. */
+    /** Deletes very many keys with one request. */
     DELETE_MUCH(BulkHarm::delete),
-    /** A lease ends that very many entries hang on. */
+    /** Lets a lease with very many keys expire. */
     EXPIRE_MUCH(BulkHarm::expire),
-    /** More clients connect to a node than it takes, and go away again. */
+    /** Opens more client connections than a node allows, and then closes them. */
     CROWD(CrowdHarm::gather),
-    /** SIGKILL of clients: one that holds a lock, and one that watches. */
+    /** Kills a lock holder and a watcher with SIGKILL. */
     KILL_CLIENT(ClientHarm::kill),
-    /** SIGSTOP of a client that watches, for longer than buffers last. */
+    /** Pauses a watcher with SIGSTOP for longer than the buffers can absorb. */
     STALL_CLIENT(ClientHarm::stall);
 
-    @SuppressWarnings("ImmutableEnumChecker") // without state
+    @SuppressWarnings("ImmutableEnumChecker") // stateless
     private final Harm harm;
 
-    @SuppressWarnings("ImmutableEnumChecker") // never changed
+    @SuppressWarnings("ImmutableEnumChecker") // immutable
     private final Set<Need> needs;
 
     Fault(Harm harm, Need... needs) {
@@ -119,12 +119,12 @@ public enum Fault {
         this.needs = Set.of(needs);
     }
 
-    /** What it needs. */
+    /** The capabilities that this fault requires. */
     public Set<Need> needs() {
         return needs;
     }
 
-    /** Whether nodes may stop by themselves afterwards, and stay away until they are brought back. */
+    /** Whether nodes may shut themselves down after this fault, and stay down until the nemesis restarts them. */
     boolean mayStopNodes() {
         return switch (this) {
             case FAIL_SYNC, FILL_DISK, TEAR_LOG, FLIP_BYTES, ZERO_BLOCK, TRUNCATE_FILE -> true;
@@ -132,7 +132,7 @@ public enum Fault {
         };
     }
 
-    /** Its name as users write it. */
+    /** The name in histories, logs and reports, such as {@code kill-leader}. */
     public String word() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -7,19 +7,19 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Faults that are tried together in one run, by the name that users give them. */
+/** The values of {@code --fault}: groups of faults that the nemesis injects during one run. */
 public enum FaultGroup {
-    /** Nothing happens. */
+    /** No faults. */
     NONE,
     /** Processes are killed. */
     KILL(Fault.KILL_LEADER, Fault.KILL_ONE, Fault.KILL_MAJORITY, Fault.KILL_ALL),
-    /** Processes are stopped and continued. */
+    /** Processes are paused and resumed. */
     PAUSE(Fault.PAUSE_LEADER, Fault.PAUSE_ONE, Fault.PAUSE_MAJORITY, Fault.PAUSE_ALL),
-    /** The network is cut. */
+    /** Network partitions. */
     PARTITION(Fault.CUT_LEADER, Fault.CUT_ONE, Fault.CUT_HALVES, Fault.CUT_RING, Fault.CUT_ONE_WAY),
-    /** The network is cut and joined in quick succession, and loses packets. */
+    /** Partitions that come and go in quick succession, and packet loss. */
     FLAPPING(Fault.CUT_FLAPPING, Fault.LOSE_PACKETS),
-    /** The network is slow, and its connections break. */
+    /** Slow, reset and blackholed connections. */
     SLOW_NET(Fault.SLOW_LINKS, Fault.NARROW_LINKS, Fault.RESET_LINKS, Fault.DEAD_LINKS),
     /** Wall clocks jump. */
     CLOCK(Fault.JUMP_CLOCKS, Fault.STROBE_CLOCK, Fault.START_WITH_WRONG_CLOCK),
@@ -27,49 +27,51 @@ public enum FaultGroup {
     SYNC(Fault.SLOW_SYNCS, Fault.FAIL_SYNC),
     /** A disk is full. */
     DISK_FULL(Fault.FILL_DISK),
-    /** Power is lost. */
+    /** Power loss. */
     POWER(Fault.POWER_LOSS_ONE, Fault.POWER_LOSS_ALL),
-    /** Files of one node are damaged. */
+    /** Files of one node are corrupted. */
     CORRUPTION(Fault.FLIP_BYTES, Fault.ZERO_BLOCK, Fault.TRUNCATE_FILE),
-    /** The end of a log is torn. */
+    /** A torn write at the end of a Raft log. */
     TORN_TAIL(Fault.TEAR_LOG),
-    /** Members come and go. */
+    /** Members are added, removed and replaced. */
     MEMBERSHIP(Fault.REPLACE_MEMBER, Fault.ADD_AND_REMOVE_MEMBER, Fault.OLD_DISK),
-    /** Leadership is handed over. */
+    /** Leadership transfers. */
     TRANSFER(Fault.TRANSFER_LEADER),
-    /** Nodes are restarted in order. */
+    /** Rolling restarts. */
     ROLLING(Fault.ROLLING_RESTART),
-    /** A follower is killed while it is brought back by a snapshot. */
+    /** A follower is killed while it catches up from a snapshot. */
     SNAPSHOT(Fault.KILL_IN_SNAPSHOT),
-    /** Folders are moved, and addresses change. */
+    /** Data directories are moved, and addresses change. */
     MOVE(Fault.MOVE_FOLDER, Fault.MOVE_ADDRESS, Fault.MOVE_ALL_ADDRESSES),
-    /** Copies of data folders are started beside their originals. */
+    /** Copies of data directories run next to their originals. */
     COPY(Fault.COPY_ONE, Fault.COPY_ALL),
-    /** What is hard with much state: members that need all of it, and deletions of much. */
+    /** Faults that are hard with a large state: members that need a full snapshot, and bulk deletions. */
     LARGE(Fault.REPLACE_MEMBER, Fault.KILL_IN_SNAPSHOT, Fault.DELETE_MUCH, Fault.EXPIRE_MUCH),
-    /** Clients are killed, read nothing, or are too many. */
+    /** Clients are killed, are paused, or exceed the connection limit. */
     CLIENTS(Fault.KILL_CLIENT, Fault.STALL_CLIENT, Fault.CROWD),
     /** Two or three faults at the same time, including faults of single connections. */
     COMBINED(Fault.OVERLAP_TWO, Fault.OVERLAP_THREE, Fault.RESEND_TO_STALLED_DISK),
-    /** The cluster is restored from a snapshot: only for workloads whose checkers know what may be gone then. */
+    /**
+     * The cluster is restored from a snapshot. Only for workloads whose checkers know which writes a restore may lose.
+     */
     RESTORE(Fault.RESTORE_SNAPSHOT),
-    /** The leader is killed, and nothing else: for campaigns. */
+    /** Only the leader is killed. For campaigns. */
     KILL_LEADER(Fault.KILL_LEADER),
-    /** All nodes lose power, and nothing else: for campaigns. */
+    /** Only power loss on all nodes at once. For campaigns. */
     POWER_ALL(Fault.POWER_LOSS_ALL),
-    /** Anything that the machine allows and that loses nothing. */
+    /** Every fault that this machine supports, except a restore, which loses writes. */
     ALL(Arrays.stream(Fault.values())
             .filter(fault -> fault != Fault.RESTORE_SNAPSHOT)
             .toArray(Fault[]::new));
 
-    @SuppressWarnings("ImmutableEnumChecker") // never changed
+    @SuppressWarnings("ImmutableEnumChecker") // immutable
     private final List<Fault> faults;
 
     FaultGroup(Fault... faults) {
         this.faults = List.of(faults);
     }
 
-    /** The faults that this machine allows: for {@link #ALL} some may be missing, for any other group all or none. */
+    /** The faults that this machine supports. {@link #ALL} may get a subset; any other group gets all or none. */
     public List<Fault> faults() {
         Set<Need> missing = missing();
         return faults.stream()
@@ -77,7 +79,10 @@ public enum FaultGroup {
                 .toList();
     }
 
-    /** Whether it is one of the matrix: the others are a part of one of these, for campaigns of a single fault. */
+    /**
+     * Whether the test matrix includes this group. It omits the single-fault groups for campaigns, which other groups
+     * cover.
+     */
     public boolean inMatrix() {
         return switch (this) {
             case KILL_LEADER, POWER_ALL -> false;
@@ -85,24 +90,24 @@ public enum FaultGroup {
         };
     }
 
-    /** What the cluster must have for these faults. */
+    /** The capabilities that the cluster needs for these faults. */
     public Set<Need> needs() {
         return faults().stream()
                 .flatMap(fault -> fault.needs().stream())
                 .collect(Collectors.toCollection(() -> EnumSet.noneOf(Need.class)));
     }
 
-    /** Why none of the faults, or for {@link #ALL} not all of them, can be done here; empty if they can. */
+    /** The reason why this machine cannot inject some of these faults, or an empty string if it can inject all. */
     public String obstacle() {
         return missing().stream().map(Need::obstacle).sorted().collect(Collectors.joining("; "));
     }
 
-    /** Its name as users write it. */
+    /** The name on the command line. */
     public String word() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** The group of this name; throws IllegalArgumentException naming all. */
+    /** Parses a name. Throws IllegalArgumentException with the list of valid names. */
     public static FaultGroup of(String word) {
         return Arrays.stream(values())
                 .filter(group -> group.word().equals(word))

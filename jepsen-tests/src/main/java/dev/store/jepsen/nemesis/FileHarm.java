@@ -17,8 +17,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Files of one node that are damaged while it is down and all others stand at one index: what the damage takes away is on
- * all others. The node then comes back by itself, or stops and says so; then it is replaced as its message says.
+ * Faults that corrupt a file of a stopped node.
+ *
+ * <p>The other nodes are in sync first, so they have all the data that the corruption destroys. The node must then
+ * either recover by itself or exit with an error. If it exits, it is replaced, as its error message advises.
  */
 final class FileHarm {
     private static final int BLOCK = 4096;
@@ -56,18 +58,21 @@ final class FileHarm {
         return damage(scene, DataFile.any(scene.random()), (file, length) -> {
             long to = scene.random().nextLong(length);
             file.setLength(to);
-            return "cut from " + length + " to " + to + " bytes";
+            return "truncated from " + length + " to " + to + " bytes";
         });
     }
 
-    /** The last record of the open segment is written in part: zeros follow, as the file was made in advance. */
+    /**
+     * Simulates a partial write of the last record of the open log segment. Zeros follow, since the file is
+     * preallocated.
+     */
     static String tearLog(Scene scene) {
         return damage(scene, DataFile.OPEN_LOG, (file, length) -> {
             long end = written(file, length);
             long torn = 1 + scene.random().nextLong(Math.min(64, Math.max(1, end - 16)));
             file.seek(end - torn);
             file.write(new byte[(int) torn]);
-            return "the last " + torn + " of " + end + " bytes torn off";
+            return "the last " + torn + " of " + end + " bytes zeroed";
         });
     }
 
@@ -92,7 +97,7 @@ final class FileHarm {
                 done = before.length == 0 ? "empty" : damage.to(file, before.length);
             }
             if (Arrays.equals(before, Files.readAllBytes(path))) {
-                // A block that was zero before, a tail that ended in zeros: then at least one byte is made another one.
+                // The damage changed nothing, for example because the block was already zero. Change at least one byte.
                 try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
                     file.seek(0);
                     file.write(before.length == 0 ? 1 : before[0] ^ 0xff);
@@ -100,25 +105,25 @@ final class FileHarm {
                 done = "first byte flipped";
             }
             if (Arrays.equals(before, Files.readAllBytes(path))) {
-                throw new NoBiteException(path + " is as it was: the fault did not bite");
+                throw new NoBiteException(path + " is unchanged: the fault had no effect");
             }
             return done;
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot damage " + path, e);
+            throw new UncheckedIOException("cannot corrupt " + path, e);
         }
     }
 
-    /** Starts a node that has stopped by itself, and replaces it if it does not come back so. */
+    /** Restarts a node that has shut itself down, and replaces it if it does not recover. */
     static String restart(Cluster cluster, Node node) {
         node.start();
         return comesBack(cluster, node);
     }
 
-    /** Waits until the node serves or stops; one that serves must be able to read all that it has. */
+    /** Waits until the node serves requests or exits. Replaces it if it exits or cannot read all of its data. */
     private static String comesBack(Cluster cluster, Node victim) {
         long revision =
                 cluster.awaitLeader(Scene.HEAL).client().status().getHeader().getRevision();
-        boolean back = Await.answer(Scene.HEAL, victim + " to serve or to stop", () -> {
+        boolean back = Await.answer(Scene.HEAL, victim + " to serve requests or exit", () -> {
             if (!victim.isRunning()) {
                 return Optional.of(false);
             }
@@ -149,7 +154,7 @@ final class FileHarm {
         }
     }
 
-    /** Where the zeros at the end begin. */
+    /** The offset at which the trailing zeros begin. */
     private static long written(RandomAccessFile file, long length) throws IOException {
         byte[] all = new byte[(int) length];
         file.seek(0);
@@ -161,7 +166,7 @@ final class FileHarm {
         return Math.max(end, 32);
     }
 
-    /** Kinds of files in a data folder. */
+    /** The kinds of files in a data directory. */
     private enum DataFile {
         OPEN_LOG("/raft/", "log_inprogress_.*"),
         CLOSED_LOG("/raft/", "log_\\d+-\\d+"),

@@ -1,12 +1,12 @@
 package dev.store.jepsen.nemesis;
 
-/** Does one fault from its beginning to its healing. */
+/** Injects one fault and then heals it. */
 interface Harm {
     /**
-     * Hurts the cluster and heals it again, but for the time that it needs to recover.
+     * Injects the fault and removes it again. Does not wait for the cluster to recover.
      *
-     * @return the proof that it bit, in words
-     * @throws dev.store.jepsen.cluster.RigException if it did not bite
+     * @return a description of the evidence that the fault took effect
+     * @throws dev.store.jepsen.cluster.RigException if the fault had no effect
      */
     String inflict(Scene scene);
 }

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** Connections that are slow, narrow, reset and dead. */
+/** Faults of TCP connections: delay, low bandwidth, resets and blackholing. */
 final class LinkHarm {
     private static final int NARROW_BYTES = 64 * 1024;
     private static final int RESETS = 5;
@@ -17,7 +17,7 @@ final class LinkHarm {
     static String slow(Scene scene) {
         Duration delay = Duration.ofMillis(20 + scene.random().nextInt(100));
         Duration jitter = Duration.ofMillis(1 + scene.random().nextInt(100));
-        return during(scene, all(scene), Link::held, "chunks held back by " + delay.toMillis() + " ms and more", () -> {
+        return during(scene, all(scene), Link::held, "chunks delayed by at least " + delay.toMillis() + " ms", () -> {
             all(scene).forEach(link -> link.slow(delay, jitter));
             scene.last(2_000, 5_000);
         });
@@ -25,7 +25,7 @@ final class LinkHarm {
 
     static String narrow(Scene scene) {
         List<Link> links = scene.cluster().leader().links();
-        return during(scene, links, Link::held, "chunks held back at " + NARROW_BYTES + " bytes/s", () -> {
+        return during(scene, links, Link::held, "chunks throttled to " + NARROW_BYTES + " bytes/s", () -> {
             links.forEach(link -> link.narrow(NARROW_BYTES));
             scene.last(2_000, 5_000);
         });
@@ -43,7 +43,7 @@ final class LinkHarm {
     static String dead(Scene scene) {
         Node victim = scene.anyNode();
         List<Link> links = victim.links();
-        return during(scene, links, Link::swallowed, "bytes to and from " + victim.name() + " swallowed", () -> {
+        return during(scene, links, Link::swallowed, "bytes to and from " + victim.name() + " discarded", () -> {
             links.forEach(Link::die);
             scene.last(2_000, 6_000);
         });
@@ -59,7 +59,7 @@ final class LinkHarm {
         }
         long bitten = links.stream().mapToLong(count).sum() - before;
         if (bitten == 0) {
-            throw new NoBiteException("0 " + what + ": the fault did not bite");
+            throw new NoBiteException("0 " + what + ": the fault had no effect");
         }
         return bitten + " " + what;
     }

@@ -7,9 +7,9 @@ import dev.store.jepsen.cluster.Node;
 import java.time.Duration;
 import java.util.List;
 
-/** Leaders that hand over, and members that come and go. */
+/** Leadership transfers and membership changes. */
 final class MemberHarm {
-    /** Name of the node that comes and goes. */
+    /** The name of the extra node that is added and removed. */
     static final String FURTHER = "n9";
 
     private static final Duration CALL = Duration.ofSeconds(10);
@@ -24,9 +24,9 @@ final class MemberHarm {
         return scene.anotherLeads(before);
     }
 
-    /** Has leadership handed over to a node. */
+    /** Transfers leadership to a node. */
     static void lead(Scene scene, Node chosen) {
-        // Refused for a moment when the chosen one has not caught up.
+        // The transfer is rejected until the chosen node has caught up.
         Await.until(Scene.HEAL, "a transfer of leadership to " + chosen, () -> {
             if (scene.cluster().awaitLeader(Scene.HEAL) != chosen) {
                 return scene.cluster()
@@ -49,7 +49,7 @@ final class MemberHarm {
         victim.kill();
         cluster.awaitReady(Scene.HEAL);
         Members.replace(cluster, victim);
-        return "process " + pid + " is gone, " + victim.name() + " is a voter again with an empty folder";
+        return "process " + pid + " was killed, " + victim.name() + " rejoined as a voter with an empty data directory";
     }
 
     static String addAndRemove(Scene scene) {
@@ -64,6 +64,6 @@ final class MemberHarm {
         scene.last(500, 2_000);
         Members.remove(cluster, further);
         int code = further.awaitExit(Scene.HEAL);
-        return FURTHER + " was a voter, was removed and ended with " + code;
+        return FURTHER + " became a voter, was removed and exited with code " + code;
     }
 }

@@ -9,7 +9,10 @@ import dev.store.jepsen.cluster.Node;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Changes the membership until it is as wanted; an attempt whose answer was lost may have done it. */
+/**
+ * Retries membership changes until the membership is as requested. An attempt whose response was lost may have
+ * succeeded, so each retry checks the current membership first.
+ */
 final class Members {
     private static final Duration CALL = Duration.ofSeconds(10);
 
@@ -24,9 +27,9 @@ final class Members {
         });
     }
 
-    /** Adds a node that runs with an empty folder, and makes it a voter. */
+    /** Adds a running node with an empty data directory, and promotes it to voter. */
     static void join(Cluster cluster, Node node) {
-        Await.until(Scene.HEAL, node + " as a voter", () -> {
+        Await.until(Scene.HEAL, node + " to become a voter", () -> {
             Optional<MemberRole> role = roleOf(cluster, node.name());
             if (role.isEmpty()) {
                 cluster.addLearner(node);
@@ -38,7 +41,7 @@ final class Members {
         });
     }
 
-    /** As the message of a node says that cannot use its data any more: remove it, empty it, add it. */
+    /** Follows the advice of a node that cannot use its data: removes it, deletes its data, and adds it again. */
     static void replace(Cluster cluster, Node node) {
         remove(cluster, node);
         node.wipe();

@@ -5,13 +5,13 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * When the harm of a fault was done, on the clock of the history: a fault takes time before it (who leads?) and long after
- * it. Used by one thread.
+ * Records the exact times at which a fault was injected, on the clock of the history. The nemesis operation itself is
+ * too coarse: it includes preparation, such as finding the leader, and recovery. Not thread-safe.
  */
 final class Moments {
-    /** Fact of a history: just before the first signal or cut. */
+    /** The history field for the time just before the first signal or partition. */
     static final String STRUCK = "struck";
-    /** Fact of a history: from when on nothing that was hit can have answered. */
+    /** The history field for the time after which no affected node can have responded. */
     static final String HARMED = "harmed";
 
     private static final long NEVER = -1;
@@ -25,26 +25,26 @@ final class Moments {
         this.clock = clock;
     }
 
-    /** A new fault. */
+    /** Resets the times for a new fault. */
     void clear() {
         struck = NEVER;
         harmed = NEVER;
         marks.clear();
     }
 
-    /** Something else happens now that checkers must know of. */
+    /** Records the current time under a name, for an event that checkers need to know. */
     void mark(String name) {
         marks.put(name, clock.getAsLong());
     }
 
-    /** The harm is done now, and needs as long as the action does. */
+    /** Runs the action that injects the fault, and records its start and end. */
     void during(Runnable action) {
         struck = clock.getAsLong();
         action.run();
         harmed = clock.getAsLong();
     }
 
-    /** As facts of a history; none if the fault has no such moments. */
+    /** The recorded times as history fields. Empty if the fault recorded none. */
     Map<String, Object> facts() {
         Map<String, Object> facts = new HashMap<>(marks);
         if (harmed != NEVER) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Data folders that are moved, and members that get other addresses. */
+/** Faults that move data directories and change the addresses of members. */
 final class MoveHarm {
     private static final Duration CALL = Duration.ofSeconds(5);
 
@@ -26,10 +26,10 @@ final class MoveHarm {
         victim.start();
         scene.cluster().awaitReady(Scene.HEAL);
         if (Files.exists(before)) {
-            throw new NoBiteException(before + " is there although it was moved: the fault did not bite");
+            throw new NoBiteException(before + " still exists after the move: the fault had no effect");
         }
         return victim.name() + " serves from " + victim.data().getFileName() + ", and " + before.getFileName()
-                + " is gone";
+                + " no longer exists";
     }
 
     static String oneAddress(Scene scene) {
@@ -40,7 +40,10 @@ final class MoveHarm {
         return readdress(scene, scene.cluster().live());
     }
 
-    /** The list of members is what clients ask for addresses, so it must name the new ones. */
+    /**
+     * Clients discover addresses from the member list, so the list must show the new addresses and none of the old
+     * ones.
+     */
     private static String readdress(Scene scene, List<Node> victims) {
         Set<String> before = endpoints(victims);
         victims.forEach(Node::kill);
@@ -49,7 +52,7 @@ final class MoveHarm {
         scene.cluster().awaitReady(Scene.HEAL);
         Set<String> now = endpoints(victims);
         if (now.stream().anyMatch(before::contains)) {
-            throw new NoBiteException("addresses " + now + " after " + before + ": the fault did not bite");
+            throw new NoBiteException("addresses " + now + " overlap the previous addresses " + before + ": the fault had no effect");
         }
         Await.until(Scene.HEAL, "members at " + now + " instead of " + before, () -> {
             Set<String> listed = listed(scene);

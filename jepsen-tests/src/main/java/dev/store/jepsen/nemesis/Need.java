@@ -4,18 +4,18 @@ import dev.store.jepsen.cluster.Disk;
 import dev.store.jepsen.cluster.Namespaces;
 import dev.store.jepsen.cluster.Shim;
 
-/** What a fault needs of the machine and of the cluster that it hurts. */
+/** A capability that a fault requires of the machine and the cluster. */
 public enum Need {
     /** Nodes in network namespaces. */
     NAMESPACES,
-    /** Nodes on disks of their own. */
+    /** Nodes on simulated disks. */
     DISKS,
-    /** Nodes with a shim. */
+    /** Nodes with the preloaded library for clock and sync faults. */
     SHIMS,
     /** Proxies between the nodes. */
     LINKS;
 
-    /** Why this cannot be had here; empty if it can. */
+    /** The reason why this capability is unavailable on this machine, or an empty string if it is available. */
     public String obstacle() {
         return switch (this) {
             case NAMESPACES -> Namespaces.obstacle();

@@ -12,8 +12,10 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Does harm to a cluster and heals it again, as a seed decides, and demands of each fault the proof that it bit. Faults are
- * in the history, as calls of a process of their own. Used by one thread.
+ * The Jepsen nemesis: injects faults into a cluster and heals them, with random choices from a seed.
+ *
+ * <p>Each fault must supply evidence that it took effect. Faults are recorded in the history as operations of a
+ * separate process. Not thread-safe.
  */
 public final class Nemesis {
     private final Scene scene;
@@ -26,16 +28,16 @@ public final class Nemesis {
         this.worker = recorder.worker();
     }
 
-    /** What was done, in words. */
+    /** The fault log: one line for each fault so far. */
     public List<String> log() {
         return List.copyOf(log);
     }
 
     /**
-     * Brings everything back that has stopped by itself since, as after damage that was noticed late, and waits until the
-     * cluster is whole.
+     * Restarts the nodes that have shut themselves down, for example after detecting corruption late, and waits until
+     * the cluster is healthy.
      *
-     * @throws RigException if a node stopped for which no fault was a reason, or the cluster does not become whole
+     * @throws RigException if a node exited although no fault explains it, or the cluster does not recover
      */
     public void mend() {
         for (Node node : scene.cluster().nodes()) {
@@ -43,14 +45,14 @@ public final class Nemesis {
                 continue;
             }
             if (!mayStop) {
-                throw new RigException(node + " has stopped by itself; its log ends:\n" + node.logTail(30));
+                throw new RigException(node + " exited unexpectedly; the last lines of its log:\n" + node.logTail(30));
             }
-            log.add(node.name() + " had stopped by itself: " + FileHarm.restart(scene.cluster(), node));
+            log.add(node.name() + " had shut itself down: " + FileHarm.restart(scene.cluster(), node));
         }
         scene.cluster().awaitReady(Scene.HEAL);
     }
 
-    /** One fault from its beginning until the cluster is whole again. */
+    /** Injects one fault and waits until the cluster has recovered. */
     public void strike(Fault fault) {
         worker.invoke("nemesis-" + fault.word(), null, Map.of());
         long start = System.nanoTime();
@@ -63,7 +65,7 @@ public final class Nemesis {
             Map<String, Object> facts = new HashMap<>(scene.moments().facts());
             facts.put("proof", proof);
             worker.ok(null, facts);
-            log.add(fault.word() + ": " + proof + "; whole again after "
+            log.add(fault.word() + ": " + proof + "; cluster recovered after "
                     + Duration.ofNanos(System.nanoTime() - start).toMillis() + " ms");
         } catch (RigException e) {
             worker.info(String.valueOf(e.getMessage()), Map.of());

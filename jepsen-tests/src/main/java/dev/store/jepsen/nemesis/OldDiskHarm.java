@@ -14,13 +14,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The old data folder of a member that was replaced under its name comes back at its address, together with as many others
- * as would make a majority with it, none of which has what was acknowledged last. Were it taken for the member that it was,
- * they would elect a leader without that, and it would be lost.
+ * A fault that restarts a replaced member on its old data directory, under the same name and address.
+ *
+ * <p>Just enough other nodes run to form a majority with it, and none of them has the last acknowledged write. If they
+ * mistook the old directory for the current member, they would elect a leader without that write, which would be lost.
  */
 final class OldDiskHarm {
     private static final Duration CALL = Duration.ofSeconds(3);
-    /** Several times what an election takes. */
+    /** Several times the duration of an election. */
     private static final Duration ELECTIONS = Duration.ofSeconds(8);
 
     private static final ByteString KEY = ByteString.copyFromUtf8("filler/old-disk");
@@ -53,17 +54,17 @@ final class OldDiskHarm {
         behind.forEach(Node::start);
         Optional<Node> leader = leaderWithin(cluster);
         if (leader.isPresent()) {
-            throw new RigException(leader.get() + " leads with the old disk of " + replaced.name()
+            throw new RigException(leader.get() + " became leader with the old disk of " + replaced.name()
                     + " and without revision " + revision + ", which was acknowledged");
         }
-        String end = replaced.isRunning() ? "found no leader" : "ended with " + replaced.awaitExit(Scene.HEAL);
+        String end = replaced.isRunning() ? "found no leader" : "exited with code " + replaced.awaitExit(Scene.HEAL);
         if (replaced.isRunning()) {
             replaced.kill();
         }
         replaced.wipe();
         replaced.useData(present);
         ahead.forEach(Node::start);
-        return "the old disk of " + replaced.name() + " came back beside " + ProcessHarm.names(behind) + " and " + end;
+        return "the old disk of " + replaced.name() + " was started together with " + ProcessHarm.names(behind) + " and " + end;
     }
 
     private static long put(Cluster cluster) {
@@ -72,7 +73,7 @@ final class OldDiskHarm {
                 .build();
         return Await.answer(
                 Scene.HEAL,
-                "a put that a bare majority has",
+                "a put on a bare majority",
                 () -> Optional.of(cluster.awaitLeader(Scene.HEAL)
                         .client()
                         .kv(CALL)

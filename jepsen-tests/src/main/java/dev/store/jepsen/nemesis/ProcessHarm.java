@@ -6,7 +6,7 @@ import dev.store.jepsen.cluster.RigException;
 import java.time.Duration;
 import java.util.List;
 
-/** Processes that are killed, stopped and restarted. */
+/** Faults that kill, pause and restart node processes. */
 final class ProcessHarm {
     private static final Duration TERMINATION = Duration.ofSeconds(30);
 
@@ -37,7 +37,7 @@ final class ProcessHarm {
         scene.moments().during(leader::pause);
         try {
             requireSilence(leader);
-            return leader.name() + " does not answer, " + scene.anotherLeads(leader);
+            return leader.name() + " was unresponsive, " + scene.anotherLeads(leader);
         } finally {
             leader.resume();
         }
@@ -56,13 +56,13 @@ final class ProcessHarm {
     }
 
     static String rollingRestart(Scene scene) {
-        StringBuilder proof = new StringBuilder("ended with");
+        StringBuilder proof = new StringBuilder("exit codes");
         for (Node node : scene.shuffled()) {
             int code = node.terminate(TERMINATION);
             proof.append(' ').append(node.name()).append(':').append(code);
             if (code != 0) {
                 throw new RigException(
-                        node + " ended with " + code + " on SIGTERM (expected: 0); its log ends:\n" + node.logTail(20));
+                        node + " exited with code " + code + " on SIGTERM (expected: 0); the last lines of its log:\n" + node.logTail(20));
             }
             node.start();
             scene.cluster().awaitReady(Scene.HEAL);
@@ -83,7 +83,7 @@ final class ProcessHarm {
         try {
             victims.forEach(ProcessHarm::requireSilence);
             scene.last(100, 4_000);
-            return names(victims) + " did not answer";
+            return names(victims) + " paused and unresponsive";
         } finally {
             victims.forEach(Node::resume);
         }
@@ -92,10 +92,10 @@ final class ProcessHarm {
     private static String gone(List<Node> victims) {
         for (Node victim : victims) {
             if (victim.isRunning()) {
-                throw new NoBiteException(victim + " runs although it was killed: the fault did not bite");
+                throw new NoBiteException(victim + " is still running after SIGKILL: the fault had no effect");
             }
         }
-        return names(victims) + " gone";
+        return names(victims) + " killed";
     }
 
     static String names(List<Node> nodes) {
@@ -104,7 +104,7 @@ final class ProcessHarm {
 
     private static void requireSilence(Node victim) {
         if (Scene.answers(victim)) {
-            throw new NoBiteException(victim + " answers although it is paused: the fault did not bite");
+            throw new NoBiteException(victim + " responds while paused: the fault had no effect");
         }
     }
 }

@@ -3,13 +3,18 @@ package dev.store.jepsen.nemesis;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** How a node came back whose files were damaged. */
+/**
+ * How a node recovered from corrupted files.
+ *
+ * <p>Summaries find these phrases in the fault logs of stored runs, so changing a phrase breaks the counts of a resumed
+ * series.
+ */
 public enum Recovery {
-    /** It started and could read everything. */
+    /** The node started and could read all of its data. */
     BY_ITSELF("back by itself"),
-    /** It said that it cannot use its data, and stopped. */
+    /** The node reported that it cannot use its data, and exited. */
     STOPPED("stopped with"),
-    /** It started, but a file that it does not need for that is damaged. */
+    /** The node started, but a file that it does not read at start-up is corrupted. */
     UNREADABLE("serves, but cannot read all that it has");
 
     private final String words;
@@ -18,12 +23,12 @@ public enum Recovery {
         this.words = words;
     }
 
-    /** How the log of faults begins to say so. */
+    /** The phrase that identifies this result in the fault log. */
     String words() {
         return words;
     }
 
-    /** What a line of the log of faults says; empty if it is not about this. */
+    /** Parses a line of the fault log. Returns empty if the line does not describe a recovery. */
     public static Optional<Recovery> in(String line) {
         return Arrays.stream(values())
                 .filter(recovery -> line.contains(recovery.words))

@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A cluster that is saved, goes on for a moment, loses all of its disks, and is restored at its old addresses, as an operator
- * does it with the command {@code store}. Its clients live meanwhile.
+ * A fault that simulates disaster recovery. It saves a snapshot, lets the cluster run briefly, deletes all data, and
+ * restores the cluster at its old addresses with the {@code store} command. The clients keep running throughout.
  */
 final class RestoreHarm {
     private RestoreHarm() {}
@@ -49,13 +49,13 @@ final class RestoreHarm {
             node.start();
             Members.join(cluster, node);
         }
-        return "restored as " + name + " at revision " + now + ", where " + before + " had been reached";
+        return "restored as " + name + " at revision " + now + "; the old cluster had reached " + before + " before it was lost";
     }
 
     private static void run(StoreCommand store, String... arguments) {
         StoreCommand.Result result = store.run(arguments);
         if (result.exitCode() != 0) {
-            throw new RigException("store " + String.join(" ", arguments) + " ended with " + result.exitCode()
+            throw new RigException("store " + String.join(" ", arguments) + " exited with code " + result.exitCode()
                     + " (expected: 0): " + result.output());
         }
     }

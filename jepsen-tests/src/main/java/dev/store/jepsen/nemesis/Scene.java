@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * What a fault works on.
+ * The context in which a fault is injected.
  *
- * @param cluster the cluster, healthy when a fault begins
- * @param random decides everything that is left to chance
- * @param moments takes when the harm is done
+ * @param cluster the cluster, which is healthy when a fault begins
+ * @param random the source of all random choices
+ * @param moments records when the fault is injected
  */
 record Scene(Cluster cluster, Random random, Moments moments) {
     static final Duration HEAL = Duration.ofSeconds(90);
@@ -38,21 +38,21 @@ record Scene(Cluster cluster, Random random, Moments moments) {
         return nodes;
     }
 
-    /** Lets a fault last for a random time. */
+    /** Keeps a fault active by sleeping for a random time in this range. */
     void last(int fromMs, int toMs) {
         Await.pass(Duration.ofMillis(fromMs + random.nextInt(toMs - fromMs)));
     }
 
-    /** The proof that another node leads than before. */
+    /** Waits until a different node is the leader, and returns a description for the fault log. */
     String anotherLeads(Node before) {
-        Node now = Await.answer(HEAL, "another leader than " + before, () -> {
+        Node now = Await.answer(HEAL, "a leader other than " + before, () -> {
             Node found = cluster.awaitLeader(HEAL);
             return found == before ? Optional.empty() : Optional.of(found);
         });
-        return now.name() + " leads instead of " + before.name();
+        return now.name() + " is the leader instead of " + before.name();
     }
 
-    /** Whether it answers at all. */
+    /** Whether the node responds to a status request. */
     static boolean answers(Node node) {
         try {
             return node.client().status().isInitialized();

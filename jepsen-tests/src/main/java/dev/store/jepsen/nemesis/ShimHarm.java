@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** Wall clocks that jump, and syncs that are slow or fail. */
+/** Clock jumps, and slow or failing syncs. The preloaded {@link Shim} injects them. */
 final class ShimHarm {
     private static final int HOUR_SECONDS = 3_600;
 
@@ -16,10 +16,10 @@ final class ShimHarm {
 
     static String jump(Scene scene) {
         List<Node> nodes = scene.cluster().live();
-        StringBuilder how = new StringBuilder("times told, clocks off by");
+        StringBuilder how = new StringBuilder("shifted clock reads, with offsets");
         for (Node node : nodes) {
             int seconds = scene.random().nextInt(2 * HOUR_SECONDS + 1) - HOUR_SECONDS;
-            // Not for a moment what it was, so that each of them bites.
+            // Avoid an offset of zero, so that the fault affects every node.
             int off = seconds == 0 ? HOUR_SECONDS : seconds;
             how.append(' ').append(node.name()).append(':').append(off).append('s');
             node.shim().shiftClock(Duration.ofSeconds(off));
@@ -34,10 +34,13 @@ final class ShimHarm {
         leader.shim().strobeClock(by, Duration.ofMillis(500));
         scene.last(3_000, 5_000);
         leader.shim().heal();
-        return bitten(before, leader.shim().shifted(), "times told, " + by + " off every other half second");
+        return bitten(before, leader.shim().shifted(), "shifted clock reads, " + by + " off every other half second");
     }
 
-    /** One start with the wrong date, as after a dead battery, at a node that then leads; the next start has the right one. */
+    /**
+     * Starts a node with a wrong date, as after a dead clock battery, makes it the leader, and restarts it with the
+     * correct date.
+     */
     static String startWrong(Scene scene) {
         Node victim = scene.anyNode();
         Duration by = Duration.ofDays(scene.random().nextBoolean() ? 30 : -30);
@@ -51,7 +54,7 @@ final class ShimHarm {
         victim.kill();
         victim.shim().heal();
         victim.start();
-        return bitten(before, victim.shim().shifted(), "times told by " + victim.name() + ", started " + by + " off");
+        return bitten(before, victim.shim().shifted(), "shifted clock reads by " + victim.name() + ", started " + by + " off");
     }
 
     static String slowSyncs(Scene scene) {
@@ -66,10 +69,12 @@ final class ShimHarm {
         return bitten(
                 before,
                 sum(victims, Shim::delayed),
-                "syncs of " + ProcessHarm.names(victims) + " took " + by.toMillis() + " ms more");
+                "syncs of " + ProcessHarm.names(victims) + " took " + by.toMillis() + " ms longer");
     }
 
-    /** A node whose sync failed must stop: what it had not synced may never reach the disk, whatever the next one says. */
+    /**
+     * A node must exit after a failed sync: its unsynced data may never reach the disk, even if the next sync succeeds.
+     */
     static String failSync(Scene scene) {
         Node victim = scene.anyNode();
         long before = victim.shim().failed();
@@ -80,7 +85,7 @@ final class ShimHarm {
                     "a failed sync of " + victim,
                     () -> victim.shim().failed() > before);
             int code = victim.awaitExit(Duration.ofSeconds(30));
-            return "a sync failed, and " + victim.name() + " ended with " + code;
+            return "a sync failed, and " + victim.name() + " exited with code " + code;
         } finally {
             victim.shim().heal();
             if (!victim.isRunning()) {
@@ -102,7 +107,7 @@ final class ShimHarm {
 
     private static String bitten(long before, long after, String what) {
         if (after == before) {
-            throw new NoBiteException("0 " + what + ": the fault did not bite");
+            throw new NoBiteException("0 " + what + ": the fault had no effect");
         }
         return (after - before) + " " + what;
     }

@@ -9,7 +9,7 @@ import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
 
-/** A follower that must be brought back by a snapshot, and is killed while that happens. */
+/** A fault that forces a follower to catch up from a snapshot, and kills it while it does. */
 final class SnapshotHarm {
     private static final Duration CALL = Duration.ofSeconds(5);
     private static final int VALUE = 64 * 1024;
@@ -31,15 +31,15 @@ final class SnapshotHarm {
             follower.kill();
         }
         follower.start();
-        return follower.name() + " had applied " + applied + ", the log of " + leader.name() + " begins at " + first
-                + ", killed " + kills + " times on its way back";
+        return follower.name() + " had applied index " + applied + ", the log of " + leader.name() + " starts at index " + first
+                + ", killed " + kills + " times while catching up";
     }
 
-    /** The proof that a snapshot is needed: the first entry in the leader's log is one that the follower lacks. */
+    /** Writes until the leader has purged entries that the follower lacks, which makes a snapshot necessary. */
     private static long writeUntilTheLogIsCut(Node leader, long applied) {
         ByteString value = ByteString.copyFrom(new byte[VALUE]);
         int[] number = {0};
-        Await.until(Scene.HEAL, "a log of " + leader + " that begins after index " + applied, () -> {
+        Await.until(Scene.HEAL, "the log of " + leader + " to start after index " + applied, () -> {
             for (int i = 0; i < 10; i++) {
                 put(leader, "filler/" + number[0]++ % KEYS, value);
             }
@@ -55,7 +55,7 @@ final class SnapshotHarm {
         try {
             var unused = leader.client().kv(CALL).put(request);
         } catch (StatusRuntimeException e) {
-            // Filler only: what counts is that the log is cut in the end.
+            // These writes only fill the log, so failures do not matter.
         }
     }
 }

@@ -8,16 +8,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads what {@code store watch -o json} prints. */
+/** Parses and checks the output of {@code store watch -o json}. */
 final class WatchOutput {
     private WatchOutput() {}
 
-    /** Whether the watch exists. */
+    /** Whether the watch has been created. */
     static boolean begun(List<String> lines) {
         return lines.stream().anyMatch(line -> document("created", line).isPresent());
     }
 
-    /** Revisions of the puts, in the order in which they were printed. */
+    /** The revisions of the put events, in the order in which they were printed. */
     static List<Long> revisions(List<String> lines) {
         List<Long> revisions = new ArrayList<>();
         for (String line : lines) {
@@ -27,45 +27,45 @@ final class WatchOutput {
         return revisions;
     }
 
-    /** The last revision; 0 if there is none. */
+    /** The last revision, or 0 if there is none. */
     static long last(List<Long> revisions) {
         return revisions.isEmpty() ? 0 : revisions.get(revisions.size() - 1);
     }
 
     /**
-     * Holds the output of a watcher against what was written while it watched.
+     * Checks a watcher's output against the writes that were made while it watched.
      *
      * @param watcher its name, for messages
-     * @param written revisions of acknowledged puts, in order; an attempt without an answer may have made others in between
-     * @param lines all that it printed
-     * @return what it was told, in words
-     * @throws RigException if it was told something twice, out of order, or not at all, unless it said that what it still
-     *     had to read was compacted
+     * @param written the revisions of acknowledged puts, in order; attempts without a response may have added others
+     * @param lines its complete output
+     * @return a description of the events that it received
+     * @throws RigException if an event is duplicated, out of order or missing, unless the watcher reported that the
+     *     remaining events were compacted
      */
     static String judge(String watcher, List<Long> written, List<String> lines) {
         List<Long> told = revisions(lines);
         for (int i = 1; i < told.size(); i++) {
             if (told.get(i) <= told.get(i - 1)) {
-                throw new RigException(watcher + " was told of revision " + told.get(i) + " after " + told.get(i - 1));
+                throw new RigException(watcher + " received revision " + told.get(i) + " after " + told.get(i - 1));
             }
         }
         long last = last(told);
         for (long revision : written) {
             if (revision <= last && !told.contains(revision)) {
-                throw new RigException(watcher + " was never told of revision " + revision + ", but of " + last);
+                throw new RigException(watcher + " missed revision " + revision + ", but received " + last);
             }
         }
         if (last >= last(written)) {
-            return watcher + " was told of all " + written.size() + " revisions";
+            return watcher + " received all " + written.size() + " revisions";
         }
         if (lines.stream().noneMatch(line -> line.contains("\"COMPACTED\""))) {
-            throw new RigException(watcher + " ended at revision " + last + " of " + last(written) + ": "
+            throw new RigException(watcher + " stopped at revision " + last + " of " + last(written) + ": "
                     + (lines.isEmpty() ? "" : lines.get(lines.size() - 1)));
         }
-        return watcher + " was told of all revisions up to " + last + ", and that more was compacted,";
+        return watcher + " received all revisions up to " + last + " and then a compaction error,";
     }
 
-    /** The line as a document of this type; none for others, for messages, and for a line that is not complete yet. */
+    /** Parses a line as an event of this type. Returns empty for other types, plain messages and incomplete lines. */
     private static Optional<JsonObject> document(String type, String line) {
         if (!line.startsWith("{")) {
             return Optional.empty();

@@ -1,4 +1,4 @@
-/** Faults, each with the proof that it bit. */
+/** The nemesis and its faults. Each fault supplies evidence that it took effect. */
 @NullMarked
 package dev.store.jepsen.nemesis;
 

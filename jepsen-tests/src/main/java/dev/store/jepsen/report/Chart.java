@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
-/** Rates and latencies over time, with the faults drawn in. */
+/** Draws SVG charts of throughput and latency over time, with the faults shaded. */
 final class Chart {
     private static final int WIDTH = 1000;
     private static final int HEIGHT = 120;
@@ -18,20 +18,20 @@ final class Chart {
         this.figures = figures;
     }
 
-    /** Both drawings. */
+    /** Returns the throughput chart and the latency chart. */
     static String of(Figures figures) {
         Chart chart = new Chart(figures);
         chart.draw(
-                "operations a second",
+                "operations per second",
                 List.of(
-                        new Line("answered", "ok", Figures.Second::ok),
-                        new Line("refused", "fail", Figures.Second::failed),
+                        new Line("ok", "ok", Figures.Second::ok),
+                        new Line("failed", "fail", Figures.Second::failed),
                         new Line("unknown", "info", Figures.Second::unknown)));
         chart.draw(
-                "latency of answers in ms",
+                "latency of successful operations in ms",
                 List.of(
-                        new Line("99 of 100", "p99", Figures.Second::p99Ms),
-                        new Line("half", "p50", Figures.Second::medianMs)));
+                        new Line("p99", "p99", Figures.Second::p99Ms),
+                        new Line("median", "p50", Figures.Second::medianMs)));
         return chart.svg.toString();
     }
 
@@ -56,7 +56,7 @@ final class Chart {
             add(String.format(
                     Locale.ROOT,
                     "<rect class='strike%s' x='%.1f' y='12' width='%.1f' height='%d'><title>%s, %.1f s to %.1f s</title></rect>",
-                    strike.bit() ? "" : " toothless",
+                    strike.bit() ? "" : " ineffective",
                     LEFT + strike.fromSeconds() * across,
                     Math.max(1.5, (strike.untilSeconds() - strike.fromSeconds()) * across),
                     HEIGHT - BOTTOM - 12,

@@ -8,21 +8,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long no write got through after a fault that took the leader, or everybody: from just before the first signal or cut
- * until the first acknowledgement of a write that was sent when all of the harm was done. One that was sent before may
- * have been acknowledged by who was hit, and shows nothing.
+ * The failover time after a fault that hit the leader or all nodes.
  *
- * @param fault which
- * @param seconds how long, or null if no write was acknowledged any more
+ * <p>It runs from just before the first signal or partition to the first acknowledgement of a write that was sent after
+ * the fault was fully injected. Earlier writes do not count, because an affected node may have acknowledged them.
+ *
+ * @param fault the name of the fault
+ * @param seconds the failover time, or null if no later write was acknowledged
  */
 public record Failover(String fault, @Nullable Double seconds) {
-    /** The faults that are followed by a new leader. */
+    /** The faults that cause a leader election. */
     static final List<String> FAULTS =
             List.of("kill-leader", "pause-leader", "cut-leader", "kill-all", "power-loss-all");
 
     /**
-     * Calls of which each one is a single command in the log. Who waits for a lock waits for its holder, and a keepalive
-     * writes nothing.
+     * The operations that are a single command in the Raft log. Locking is excluded because it also waits for the
+     * holder, and keepalives because they write nothing.
      */
     private static final Set<String> WRITES = Set.of(
             "write",
@@ -41,7 +42,7 @@ public record Failover(String fault, @Nullable Double seconds) {
 
     private static final double NANOS = 1e9;
 
-    /** The failovers of a run, in order; none if its clients write nothing that can be measured. */
+    /** The failovers of a run, in order. Empty if the workload has no suitable writes. */
     static List<Failover> of(List<Call> calls) {
         List<Call> writes = calls.stream()
                 .filter(call -> call.outcome() == OpType.OK && isWrite(call))
@@ -72,7 +73,7 @@ public record Failover(String fault, @Nullable Double seconds) {
         return WRITES.contains(call.f()) || (call.f().equals("txn") && appends(call.argument()));
     }
 
-    /** Whether a transaction on lists has an append among its operations. */
+    /** Whether a list-append transaction contains an append. */
     private static boolean appends(@Nullable Object argument) {
         return argument instanceof List<?> operations
                 && operations.stream()

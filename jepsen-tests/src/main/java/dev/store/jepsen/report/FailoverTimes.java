@@ -6,18 +6,18 @@ import java.util.Locale;
 import java.util.Objects;
 
 /**
- * The failovers after one kind of fault.
+ * Statistics of the failover times after one kind of fault.
  *
- * @param fault which
- * @param count how many were measured
- * @param without after how many no write was acknowledged any more; they are in none of the times
- * @param medianSeconds what half of them did not exceed
- * @param p99Seconds what 99 of 100 did not exceed
- * @param maxSeconds the longest
+ * @param fault the name of the fault
+ * @param count the number of measured failovers
+ * @param without the number of faults after which no write was acknowledged; these are excluded from the times
+ * @param medianSeconds the median
+ * @param p99Seconds the 99th percentile
+ * @param maxSeconds the maximum
  */
 public record FailoverTimes(
         String fault, int count, int without, double medianSeconds, double p99Seconds, double maxSeconds) {
-    /** Those of runs that show something, by fault. */
+    /** Computes the statistics for each fault, from the conclusive runs. */
     static List<FailoverTimes> of(List<RunRecord> runs) {
         List<FailoverTimes> rows = new ArrayList<>();
         for (String fault : Failover.FAULTS) {
@@ -49,12 +49,12 @@ public record FailoverTimes(
     public String toString() {
         return String.format(
                 Locale.ROOT,
-                "%s: median %.2f s, p99 %.2f s, most %.2f s of %d%s",
+                "%s: median %.2f s, p99 %.2f s, max %.2f s of %d%s",
                 fault,
                 medianSeconds,
                 p99Seconds,
                 maxSeconds,
                 count,
-                without == 0 ? "" : ", and no write at all after " + without);
+                without == 0 ? "" : ", faults with no later write: " + without);
     }
 }

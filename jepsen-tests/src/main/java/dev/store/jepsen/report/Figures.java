@@ -10,18 +10,18 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Rates and latencies of a run by second, with its faults.
+ * The statistics of a run: throughput and latency per second, and its faults.
  *
- * @param ok operations that were answered
- * @param failed operations that were refused
- * @param unknown operations whose outcome is not known
- * @param seconds the seconds of the run
- * @param strikes its faults
- * @param failovers how long no write got through after those that took the leader
+ * @param ok the number of successful operations
+ * @param failed the number of operations that definitely failed
+ * @param unknown the number of operations with an unknown outcome
+ * @param seconds the statistics of each second
+ * @param strikes the injected faults
+ * @param failovers the failover times after faults that hit the leader
  */
 public record Figures(
         long ok, long failed, long unknown, List<Second> seconds, List<Strike> strikes, List<Failover> failovers) {
-    /** Calls that are not traffic but tell of the run. */
+    /** The operations in a history that record facts about the run, and are not client requests. */
     private static final Set<String> ABOUT = Set.of(
             "run", "timeline", "watched", "compare-members", "subscription", "observation", "lease-gone", "compact");
 
@@ -34,33 +34,33 @@ public record Figures(
     }
 
     /**
-     * One second.
+     * The statistics of the operations that completed in one second.
      *
-     * @param ok operations answered in it
-     * @param failed refused
-     * @param unknown given up
-     * @param medianMs latency that half of the answers did not exceed
-     * @param p99Ms latency that 99 of 100 did not exceed
+     * @param ok the number that succeeded
+     * @param failed the number that definitely failed
+     * @param unknown the number with an unknown outcome
+     * @param medianMs the median latency of the successful operations
+     * @param p99Ms their 99th percentile latency
      */
     public record Second(int ok, int failed, int unknown, double medianMs, double p99Ms) {}
 
     /**
-     * One fault.
+     * One injected fault.
      *
-     * @param name which
+     * @param name the name of the fault
      * @param fromSeconds when it began
-     * @param untilSeconds when the cluster was whole again
-     * @param silenceSeconds the longest time without any answer that lies in it, at least in part
-     * @param bit whether it is proved to have bitten
+     * @param untilSeconds when the cluster had recovered
+     * @param silenceSeconds the longest outage (time without a successful operation) that overlaps the fault
+     * @param bit whether there is evidence that the fault took effect
      */
     public record Strike(String name, double fromSeconds, double untilSeconds, double silenceSeconds, boolean bit) {}
 
-    /** Whether a call is one of a client rather than about the run. */
+    /** Whether an operation is a client request, as opposed to a fault or a fact about the run. */
     public static boolean isTraffic(Call call) {
         return !ABOUT.contains(call.f()) && !call.f().startsWith("nemesis-");
     }
 
-    /** The figures of a history. */
+    /** Computes the statistics of a history. */
     public static Figures of(History history) {
         List<Call> calls = history.calls();
         double end = history.ops().isEmpty()
@@ -133,17 +133,17 @@ public record Figures(
         return longest;
     }
 
-    /** What this part of them does not exceed; 0 of none. */
+    /** The quantile of sorted values, or 0 if there are none. */
     static double quantile(double[] sorted, double part) {
         return sorted.length == 0 ? 0 : sorted[(int) Math.min(sorted.length - 1, Math.ceil(sorted.length * part) - 1)];
     }
 
-    /** How many faults are proved to have bitten. */
+    /** The number of faults that took effect. */
     public long bites() {
         return strikes.stream().filter(Strike::bit).count();
     }
 
-    /** The longest time, in seconds, without any answer between the first and the last one. */
+    /** The longest outage in seconds: the longest gap between two successful operations. */
     public int longestSilence() {
         int longest = 0;
         int last = -1;

@@ -9,14 +9,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Objects;
 
-/** Records in files that are there as a whole or not at all, whenever the rig is stopped. */
+/**
+ * Reads and writes records as JSON files. Writes are atomic, so killing the test harness never leaves a partial file.
+ */
 public final class JsonFile {
     private static final Gson GSON =
             new GsonBuilder().disableHtmlEscaping().setPrettyPrinting().create();
 
     private JsonFile() {}
 
-    /** Writes a record, and its folder if that is missing. */
+    /** Writes a record, and creates its directory if necessary. */
     public static void write(Path file, Object value) {
         Path part = file.resolveSibling(file.getFileName() + ".part");
         try {
@@ -28,7 +30,7 @@ public final class JsonFile {
         }
     }
 
-    /** Reads a record; throws IllegalArgumentException if the file holds something else. */
+    /** Reads a record. Throws IllegalArgumentException if the file contains something else. */
     public static <T> T read(Path file, Class<T> type) {
         String text;
         try {
@@ -37,12 +39,12 @@ public final class JsonFile {
             throw new UncheckedIOException("cannot read " + file, e);
         }
         try {
-            return Objects.requireNonNull(GSON.fromJson(text, type), "nothing in it");
+            return Objects.requireNonNull(GSON.fromJson(text, type), "the file is empty");
         } catch (RuntimeException e) {
-            // Also what the record itself refuses, which comes wrapped.
+            // This includes exceptions from the record's constructor, which Gson wraps.
             throw new IllegalArgumentException(
                     file + ": " + e.getMessage() + " (expected: a " + type.getSimpleName()
-                            + " as this version writes it)",
+                            + " in this version's format)",
                     e);
         }
     }

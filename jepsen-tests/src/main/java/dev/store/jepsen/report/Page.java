@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** A page about runs that needs nothing but itself. */
+/** Writes a self-contained HTML report on one or more runs. */
 public final class Page {
     private static final String STYLE = """
             body { font: 15px/1.45 system-ui, sans-serif; margin: 2em auto; max-width: 1060px; padding: 0 1em; color: #1b1f24; }
@@ -25,7 +25,7 @@ public final class Page {
             svg { width: 100%; display: block; margin: .5em 0; } svg text { font-size: 10px; fill: #444; }
             .line { fill: none; stroke-width: 1.5; } .line.ok { stroke: #1f7a3d; } .line.fail { stroke: #b7791f; }
             .line.info { stroke: #c53030; } .line.p50 { stroke: #2b6cb0; } .line.p99 { stroke: #805ad5; }
-            .strike { fill: #c53030; opacity: .13; } .strike.toothless { fill: #777; }
+            .strike { fill: #c53030; opacity: .13; } .strike.ineffective { fill: #777; }
             .witness .ok rect { fill: #bfe5c9; } .witness .fail rect { fill: #eee0bd; } .witness .info rect { fill: #f3c9c9; }
             .witness .named rect { stroke: #c53030; stroke-width: 2; } .grid { stroke: #e3e6ea; }
             """;
@@ -33,22 +33,22 @@ public final class Page {
     private Page() {}
 
     /**
-     * One run.
+     * The section for one run.
      *
-     * @param run what it leaves
-     * @param witness what shows the violation
+     * @param run the saved result
+     * @param witness the operations that show the violation, if any
      */
     public record Section(RunRecord run, Witness witness) {
-        /** The section of a run that is kept in a folder. */
+        /** Loads the section for a run that is saved in a directory. */
         public static Section of(RunRecord run, Path place) {
             Path history = place.resolve("history.edn");
-            // Without verdicts it was the cluster that broke, and no operation shows it.
+            // A violation without verdicts means that the cluster itself failed, so there are no operations to show.
             boolean shown = run.status().equals(RunRecord.VIOLATION) && run.verdicts() > 0 && Files.exists(history);
             return new Section(run, shown ? Witness.of(History.read(history), run.reasons()) : Witness.NONE);
         }
     }
 
-    /** Writes {@code index.html} into a folder; returns its path as text. */
+    /** Writes {@code index.html} into a directory and returns its path. */
     public static String write(List<Section> sections, Path folder) {
         Path file = folder.resolve("index.html");
         try {
@@ -77,8 +77,8 @@ public final class Page {
                 + failovers(summary)
                 + String.format(
                         Locale.ROOT,
-                        "<p>%d histories, %d operations answered and %d of unknown outcome, %d faults that bit. "
-                                + "<b>%d violations</b>, %d invalid runs.</p>",
+                        "<p>%d histories, %d successful operations, %d with unknown outcome, %d"
+                                + " effective faults. <b>%d violations</b>, %d invalid runs.</p>",
                         summary.histories(),
                         summary.answered(),
                         summary.unknown(),
@@ -87,19 +87,19 @@ public final class Page {
                         summary.invalid());
     }
 
-    /** For each fault that takes the leader how long it took until a write got through. */
+    /** Lists the failover times for each fault that hits the leader. */
     private static String failovers(Summary summary) {
         if (summary.failovers().isEmpty()) {
             return "";
         }
-        StringBuilder list = new StringBuilder("<p>Until the next write was acknowledged:</p><ul>");
+        StringBuilder list = new StringBuilder("<p>Time until the next write was acknowledged:</p><ul>");
         summary.failovers()
                 .forEach(times ->
                         list.append("<li>").append(escape(times.toString())).append("</li>"));
         return list.append("</ul>").toString();
     }
 
-    /** For each fault the longest time without any answer, as its median and its most. */
+    /** Tabulates the median and the maximum of the longest outage during each kind of fault. */
     private static String silences(List<Section> sections) {
         Map<String, List<Double>> byFault = new TreeMap<>();
         for (Section section : sections) {
@@ -109,8 +109,8 @@ public final class Page {
             }
         }
         StringBuilder table =
-                new StringBuilder("<details><summary>Faults, and the longest time without any answer</summary><table>"
-                        + "<tr><th>fault</th><th>times</th><th>median, s</th><th>most, s</th></tr>");
+                new StringBuilder("<details><summary>Longest time without a successful operation, by"
+                        + " fault</summary><table><tr><th>fault</th><th>count</th><th>median, s</th><th>max, s</th></tr>");
         byFault.forEach((name, silences) -> {
             Collections.sort(silences);
             table.append(String.format(
@@ -182,7 +182,7 @@ public final class Page {
         html.append(section.witness().svg()).append(Chart.of(section.run().figures()));
         html.append(String.format(
                 Locale.ROOT,
-                "<p>%d operations answered, %d refused, %d of unknown outcome; %d faults that bit.</p>",
+                "<p>%d successful operations, %d failed, %d with unknown outcome; %d effective faults.</p>",
                 section.run().figures().ok(),
                 section.run().figures().failed(),
                 section.run().figures().unknown(),

@@ -4,20 +4,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a run leaves for pages and summaries, {@code outcome.json} in its folder: many runs are shown together without reading
- * their histories again.
+ * The saved result of a run, {@code outcome.json}. Reports and summaries use it to avoid reading histories again.
  *
- * @param workload its traffic
- * @param fault what was done
- * @param command how to do it again
- * @param build of the product that it was done to; empty if that was not written down
- * @param status what it shows
- * @param verdicts how many checkers judged it
- * @param undecided how many of them came to no end
- * @param seconds how long all of it took
- * @param parts how long each part of that took, in milliseconds
- * @param reasons why it is not valid
- * @param faults what was done, in words
+ * @param workload the name of the workload
+ * @param fault the name of the fault group
+ * @param command the arguments that repeat the run
+ * @param build the fingerprint of the product build, or empty if it was not recorded
+ * @param status the overall verdict
+ * @param verdicts the number of checker verdicts
+ * @param undecided the number of checkers that could not decide
+ * @param seconds the total duration
+ * @param parts the duration of each phase, in milliseconds
+ * @param reasons why the run is not valid
+ * @param faults the fault log
  * @param figures rates and latencies
  */
 public record RunRecord(
@@ -33,14 +32,14 @@ public record RunRecord(
         List<String> reasons,
         List<String> faults,
         Figures figures) {
-    /** Its name in the folder of a run. */
+    /** The file name in the run's directory. */
     public static final String FILE = "outcome.json";
 
-    /** A status: every promise was kept. */
+    /** The status of a run in which all guarantees held. */
     public static final String VALID = "VALID";
-    /** A status: a promise was broken. */
+    /** The status of a run in which a guarantee was violated. */
     public static final String VIOLATION = "VIOLATION";
-    /** A status: the run shows nothing. */
+    /** The status of an inconclusive run. */
     public static final String INVALID = "INVALID_RUN";
 
     public RunRecord {
@@ -49,7 +48,7 @@ public record RunRecord(
         faults = List.copyOf(faults);
     }
 
-    /** Whether it shows anything; what the others did counts for nothing. */
+    /** Whether the run is conclusive. The operations and faults of inconclusive runs are not counted in totals. */
     public boolean judged() {
         return !status.equals(INVALID);
     }

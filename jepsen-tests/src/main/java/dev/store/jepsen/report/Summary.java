@@ -11,24 +11,23 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * What many runs have shown together. Operations and faults are those of runs that were judged, since what the others did
- * shows nothing.
+ * The totals of many runs, {@code summary.json}. Operations and faults are counted for conclusive runs only.
  *
- * @param histories runs
- * @param violations of them those that broke a promise
- * @param invalid of them those that show nothing
- * @param undecided of the latter those of which a checker came to no end
- * @param repeated further runs that showed nothing and were done again
- * @param answered operations that were answered
- * @param refused operations that were refused
- * @param unknown operations whose outcome is not known
- * @param bites faults that bit
- * @param faults faults that bit, by name
- * @param longestSilenceSeconds the longest time without any answer
- * @param rows by workload and fault
- * @param builds of the product, each with the number of its runs
- * @param failovers how long no write got through, by fault
- * @param recoveries how nodes came back whose files were damaged, by fault
+ * @param histories the number of runs
+ * @param violations the number of runs that violated a guarantee
+ * @param invalid the number of inconclusive runs
+ * @param undecided the number of inconclusive runs in which a checker could not decide
+ * @param repeated the number of earlier inconclusive runs that were repeated
+ * @param answered the number of successful operations
+ * @param refused the number of operations that definitely failed
+ * @param unknown the number of operations with an unknown outcome
+ * @param bites the number of faults that took effect
+ * @param faults the same number for each fault
+ * @param longestSilenceSeconds the longest outage (time without a successful operation)
+ * @param rows the totals for each workload and fault group
+ * @param builds the number of runs of each product build
+ * @param failovers the failover times for each fault
+ * @param recoveries how nodes recovered from corrupted files, for each fault
  */
 public record Summary(
         int histories,
@@ -46,20 +45,20 @@ public record Summary(
         Map<String, Long> builds,
         List<FailoverTimes> failovers,
         Map<String, Map<Recovery, Long>> recoveries) {
-    /** What damage is called that is noticed only after the fault is over. */
+    /** The key in {@code recoveries} for corruption that a node detected only after the fault was over. */
     private static final String LATER = "noticed later";
 
     /**
-     * The runs of one workload under one fault.
+     * The totals of the runs of one workload under one fault group.
      *
-     * @param workload which
-     * @param fault which
-     * @param runs how many
-     * @param answered operations that were answered
-     * @param unknown operations whose outcome is not known
-     * @param bites faults that bit
-     * @param longestSilenceSeconds the longest time without any answer
-     * @param verdict the worst status of them
+     * @param workload the name of the workload
+     * @param fault the name of the fault group
+     * @param runs the number of runs
+     * @param answered the number of successful operations
+     * @param unknown the number of operations with an unknown outcome
+     * @param bites the number of faults that took effect
+     * @param longestSilenceSeconds the longest outage
+     * @param verdict the worst status among the runs
      */
     public record Row(
             String workload,
@@ -72,9 +71,9 @@ public record Summary(
             String verdict) {}
 
     /**
-     * The summary of runs.
+     * Summarizes runs.
      *
-     * @param repeated how many runs showed nothing and were done again
+     * @param repeated the number of earlier inconclusive runs that were repeated
      */
     public static Summary of(List<RunRecord> runs, int repeated) {
         List<RunRecord> judged = runs.stream().filter(RunRecord::judged).toList();
@@ -106,12 +105,13 @@ public record Summary(
                 recoveries);
     }
 
-    /** Some lines about it. */
+    /** The totals as a few lines of text. */
     public String totals() {
         StringBuilder text = new StringBuilder(String.format(
                 Locale.ROOT,
-                "%,d histories: %,d operations answered, %,d refused, %,d of unknown outcome; %,d faults that bit; "
-                        + "longest silence %d s%n%d violations, %d invalid runs (%d of them undecided), %d done again",
+                "%,d histories: %,d successful operations, %,d failed, %,d with unknown outcome; %,d"
+                        + " effective faults; longest outage %d s%n%d violations, %d invalid runs (%d of them"
+                        + " undecided), %d repeated",
                 histories,
                 answered,
                 refused,
@@ -125,9 +125,9 @@ public record Summary(
         if (builds.size() > 1) {
             text.append("\nruns by build: ").append(builds);
         }
-        failovers.forEach(times -> text.append("\nno write after ").append(times));
+        failovers.forEach(times -> text.append("\nfailover after ").append(times));
         recoveries.forEach((fault, ways) ->
-                text.append("\nback after ").append(fault).append(": ").append(ways));
+                text.append("\nrecovery after ").append(fault).append(": ").append(ways));
         return text.toString();
     }
 
@@ -172,7 +172,7 @@ public record Summary(
         return with(runs, RunRecord.INVALID) > 0 ? RunRecord.INVALID : RunRecord.VALID;
     }
 
-    /** A line is "flip-bytes: …" for a fault, and "n1 had stopped by itself: …" for what came of one. */
+    /** A line starts with "flip-bytes: " for a fault, or with "n1 had shut itself down: " for a delayed effect. */
     private static void count(String line, Map<String, Map<Recovery, Long>> recoveries) {
         Recovery.in(line).ifPresent(recovery -> {
             String before = line.substring(0, Math.max(0, line.indexOf(':')));

@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 
-/** A summary as {@code summary.md} for people, and as {@code summary.json} for programs. */
+/** Writes a summary as {@code summary.md} for people and {@code summary.json} for programs. */
 public final class SummaryFiles {
     private SummaryFiles() {}
 
-    /** Writes both into a folder. */
+    /** Writes both files into a directory. */
     public static void write(Summary summary, Path folder) {
         JsonFile.write(folder.resolve("summary.json"), summary);
         Path file = folder.resolve("summary.md");
@@ -24,21 +24,21 @@ public final class SummaryFiles {
     }
 
     static String markdown(Summary summary) {
-        StringBuilder text = new StringBuilder("# Store under faults\n\n| what | how many |\n|---|--:|\n");
+        StringBuilder text = new StringBuilder("# Store under faults\n\n| total | count |\n|---|--:|\n");
         line(text, "histories", summary.histories());
-        line(text, "operations answered", summary.answered());
-        line(text, "operations refused", summary.refused());
-        line(text, "operations of unknown outcome", summary.unknown());
-        line(text, "faults that bit", summary.bites());
+        line(text, "successful operations", summary.answered());
+        line(text, "failed operations", summary.refused());
+        line(text, "operations with unknown outcome", summary.unknown());
+        line(text, "effective faults", summary.bites());
         line(text, "violations", summary.violations());
         line(text, "invalid runs", summary.invalid());
-        line(text, "of them undecided by a checker", summary.undecided());
-        line(text, "invalid runs that were done again", summary.repeated());
-        line(text, "longest silence, s", summary.longestSilenceSeconds());
+        line(text, "invalid runs with an undecided checker", summary.undecided());
+        line(text, "invalid runs that were repeated", summary.repeated());
+        line(text, "longest outage, s", summary.longestSilenceSeconds());
         summary.builds().forEach((build, runs) -> line(text, "runs of build `" + build + "`", runs));
         failovers(summary, text);
         recoveries(summary, text);
-        text.append("\n## Faults that bit\n\n| fault | times |\n|---|--:|\n");
+        text.append("\n## Effective faults\n\n| fault | count |\n|---|--:|\n");
         summary.faults().forEach((fault, times) -> line(text, "`" + fault + "`", times));
         rows(summary, text);
         return text.toString();
@@ -49,7 +49,7 @@ public final class SummaryFiles {
             return;
         }
         text.append("\n## Time until the next write was acknowledged\n\n");
-        text.append("| fault | times | median, s | p99, s | most, s | no write after |\n|---|--:|--:|--:|--:|--:|\n");
+        text.append("| fault | count | median, s | p99, s | max, s | no later write |\n|---|--:|--:|--:|--:|--:|\n");
         for (FailoverTimes times : summary.failovers()) {
             text.append(String.format(
                     Locale.ROOT,
@@ -67,8 +67,8 @@ public final class SummaryFiles {
         if (summary.recoveries().isEmpty()) {
             return;
         }
-        text.append("\n## How damaged nodes came back\n\n| damage | by itself | stopped, was replaced |");
-        text.append(" served but could not read all, was replaced |\n|---|--:|--:|--:|\n");
+        text.append("\n## Recovery from corruption\n\n| fault | recovered by itself | exited, was replaced |");
+        text.append(" started with unreadable data, was replaced |\n|---|--:|--:|--:|\n");
         summary.recoveries()
                 .forEach((fault, ways) -> text.append(String.format(
                         Locale.ROOT,
@@ -81,7 +81,8 @@ public final class SummaryFiles {
 
     private static void rows(Summary summary, StringBuilder text) {
         text.append(
-                "\n## Cells\n\n| workload | fault | runs | operations | unknown | faults | longest silence, s | verdict |");
+                "\n## Cells\n\n| workload | fault | runs | operations | unknown | faults | longest"
+                        + " outage, s | verdict |");
         text.append("\n|---|---|--:|--:|--:|--:|--:|---|\n");
         for (Summary.Row row : summary.rows()) {
             text.append(String.format(

@@ -14,14 +14,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The part of a history that shows a violation: the operations that the first problem names, and those on the same key that
- * overlap them in time.
+ * The part of a history that shows a violation: the operations that the first problem names, and the concurrent
+ * operations on the same keys.
  *
- * @param calls in order of invocation
- * @param named places of the invocations of those that the problem names
+ * @param calls the operations, in order of invocation
+ * @param named the invocation indexes of the operations that the problem names
  */
 public record Witness(List<Call> calls, Set<Long> named) {
-    /** Nothing to show. */
+    /** An empty witness. */
     public static final Witness NONE = new Witness(List.of(), Set.of());
 
     private static final Pattern PLACE = Pattern.compile("#(\\d+)");
@@ -35,11 +35,11 @@ public record Witness(List<Call> calls, Set<Long> named) {
         named = Set.copyOf(named);
     }
 
-    /** The witness of the first of these reasons that names operations. */
+    /** Builds the witness for the first of these reasons that names operations. */
     public static Witness of(History history, List<String> reasons) {
         List<Call> all = history.calls();
         for (String reason : reasons) {
-            // A verdict lists many problems, one a line: the first one is enough.
+            // A verdict lists one problem per line. Showing the first is enough.
             for (String problem : reason.split("\n", -1)) {
                 Set<Long> places = new HashSet<>();
                 Matcher matcher = PLACE.matcher(problem);
@@ -85,7 +85,7 @@ public record Witness(List<Call> calls, Set<Long> named) {
         return new Witness(shown, places);
     }
 
-    /** A drawing of it: a row for each process, a bar for each operation. */
+    /** Draws the witness as SVG, with a row for each process and a bar for each operation. */
     String svg() {
         if (calls.isEmpty()) {
             return "";

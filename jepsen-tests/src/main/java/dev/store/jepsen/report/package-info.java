@@ -1,4 +1,4 @@
-/** Pages that show what runs have shown. */
+/** Statistics, HTML reports and summaries of runs. */
 @NullMarked
 package dev.store.jepsen.report;
 

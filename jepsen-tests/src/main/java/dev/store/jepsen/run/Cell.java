@@ -3,29 +3,29 @@ package dev.store.jepsen.run;
 import dev.store.jepsen.nemesis.FaultGroup;
 
 /**
- * One run to be done.
+ * The parameters of one run, which is one cell of the test matrix.
  *
- * @param workload the traffic
- * @param faults what is done to the cluster meanwhile
- * @param seconds how long
- * @param nodes how many
- * @param seed decides everything that is left to chance
- * @param size what there is before it begins
- * @param tls whether everybody speaks TLS
+ * @param workload the workload
+ * @param faults the faults to inject
+ * @param seconds the duration
+ * @param nodes the cluster size
+ * @param seed the seed for all random choices
+ * @param size the initial data and additional clients
+ * @param tls whether nodes and clients use TLS
  */
 public record Cell(
         WorkloadKind workload, FaultGroup faults, int seconds, int nodes, long seed, Size size, boolean tls) {
     public Cell {
-        // Plans that were written down before there were sizes have none.
+        // Plans that older versions saved have no size.
         size = size == null ? Size.NONE : size;
     }
 
-    /** A run of a fresh cluster. */
+    /** A run on an empty cluster without TLS. */
     public Cell(WorkloadKind workload, FaultGroup faults, int seconds, int nodes, long seed) {
         this(workload, faults, seconds, nodes, seed, Size.NONE, false);
     }
 
-    /** Its name among others. */
+    /** The name of the run's directory. */
     public String name() {
         return workload.word() + "-" + faults.word() + "-" + seed;
     }

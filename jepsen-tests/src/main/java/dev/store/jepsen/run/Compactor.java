@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.Supplier;
 
-/** Forgets history all the time, a little behind the newest revision. */
+/** Compacts the cluster's MVCC history continuously during a run, staying slightly behind the newest revision. */
 final class Compactor implements AutoCloseable {
     private static final Duration EVERY = Duration.ofMillis(400);
     private static final Duration CALL = Duration.ofSeconds(3);
@@ -25,9 +25,9 @@ final class Compactor implements AutoCloseable {
     private volatile boolean stopped;
 
     /**
-     * A compactor.
+     * Creates a compactor.
      *
-     * @param safe revision up to which history is not needed by the rig any more
+     * @param safe the revision up to which the test harness no longer needs the MVCC history
      */
     Compactor(List<Node> nodes, Recorder recorder, Random random, Supplier<Long> safe) {
         this.nodes = nodes;

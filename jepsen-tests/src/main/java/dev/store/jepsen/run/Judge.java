@@ -25,26 +25,26 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Holds a history against everything that its workload promises. */
+/** Selects and runs the checkers for a history's workload. */
 public final class Judge {
     private static final Duration SEARCH = Duration.ofMinutes(2);
-    /** A lease counts again from a change of leader on, and without a majority nothing ends. */
+    /** How late a lease may expire. Its TTL restarts after a leader change, and no lease expires without a quorum. */
     private static final Duration LATENESS = Duration.ofMinutes(2);
 
     private static final int PERMITS = 3;
 
     private Judge() {}
 
-    /** The workload of a history; throws IllegalArgumentException if it does not say. */
+    /** The workload that a history names. Throws IllegalArgumentException if it names none. */
     public static WorkloadKind workload(History history) {
         List<Call> found = history.calls("run");
         if (found.isEmpty()) {
-            throw new IllegalArgumentException("no call run in the history (expected: one, which names the workload)");
+            throw new IllegalArgumentException("the history has no run operation (expected: one, which names the workload)");
         }
         return WorkloadKind.of(found.get(0).key());
     }
 
-    /** All verdicts on a history. */
+    /** Runs all applicable checkers on a history. */
     public static List<Verdict> verdicts(History history) {
         List<Call> calls = history.calls();
         List<Verdict> verdicts = new ArrayList<>(
@@ -74,7 +74,7 @@ public final class Judge {
                     case ONCE ->
                         List.of(new ExactlyOnceChecker().check(history.calls("once"), Histories.timeline(history)));
                 });
-        // What was watched before a restore is no timeline of what is there after it.
+        // Events that were watched before a restore do not describe the state after it.
         if (history.calls(Restores.CALL).isEmpty()) {
             verdicts.addAll(Histories.watchers(history));
             // A restored cluster begins with a single voter, so the size of a majority is unknown there.
@@ -84,14 +84,14 @@ public final class Judge {
         return verdicts;
     }
 
-    /** A verdict for each incarnation of the cluster. */
+    /** Checks the set workload, with one verdict for each incarnation of the cluster. */
     private static List<Verdict> sets(List<Call> calls) {
         return Restores.of(calls).incarnations(calls, "read-set").stream()
                 .map(incarnation -> new SetFullChecker().check(incarnation))
                 .toList();
     }
 
-    /** Whether all members held the same at the end, as the rig found. */
+    /** The result of the final comparison of the members' hashes. */
     private static Verdict members(History history) {
         List<Call> compared = history.calls("compare-members");
         if (compared.isEmpty()) {

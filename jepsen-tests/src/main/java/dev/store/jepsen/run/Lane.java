@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.LongSupplier;
 
-/** One workload of a round, with who watches beside it and a history of its own. */
+/** One workload within a run, with its own watchers and history. */
 final class Lane implements AutoCloseable {
     private final Recorder recorder;
     private final Watchers watchers;
@@ -20,7 +20,7 @@ final class Lane implements AutoCloseable {
     Lane(Cell cell, Cluster cluster, Recorder recorder, Random random) {
         List<Node> nodes = cluster.nodes();
         this.recorder = recorder;
-        // What they saw before a restore is no timeline of what is there after it.
+        // No watchers under a restore: events from before it do not describe the state after it.
         this.watchers = cell.faults() == FaultGroup.RESTORE
                 ? Watchers.none()
                 : Watchers.of(cluster, cell.workload().word() + "/", random);
@@ -36,7 +36,7 @@ final class Lane implements AutoCloseable {
         workload.start();
     }
 
-    /** Up to where its watchers have written down what they saw. */
+    /** The revision up to which the timeline has been recorded. */
     long seen() {
         return watchers.seen();
     }
@@ -45,12 +45,12 @@ final class Lane implements AutoCloseable {
         return recorder.count(type);
     }
 
-    /** Ends the traffic; the watchers go on. */
+    /** Stops the workload's clients. The watchers keep running. */
     void endTraffic() {
         workload.close();
     }
 
-    /** Reads everything once more. */
+    /** Performs the final reads and records the watchers' events. */
     void finish(LongSupplier revision, Duration limit) {
         watchers.awaitRevision(revision.getAsLong(), limit);
         workload.finish();

@@ -7,20 +7,20 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** How long each part of a run took, so that it can be seen what is no traffic. Used by one thread. */
+/** Measures the duration of each phase of a run, to show the overhead around the workload. Not thread-safe. */
 final class Laps {
     private final Map<String, Long> millis = new LinkedHashMap<>();
     private final long start = System.nanoTime();
     private long last = start;
 
-    /** A part ends here, and the next one begins. */
+    /** Finishes the named phase and starts the next. */
     void end(String part) {
         long now = System.nanoTime();
         millis.merge(part, TimeUnit.NANOSECONDS.toMillis(now - last), Long::sum);
         last = now;
     }
 
-    /** Milliseconds by part, in order. */
+    /** The milliseconds of each phase, in order. */
     Map<String, Long> millis() {
         return Collections.unmodifiableMap(new LinkedHashMap<>(millis));
     }

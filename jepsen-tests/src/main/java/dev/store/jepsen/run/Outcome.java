@@ -8,17 +8,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How a run ended.
+ * The result of a run.
  *
- * @param cell what was to be done
- * @param build of the product that it was done to
- * @param status what that shows
- * @param reasons why it is not valid, in words
- * @param verdicts of all checkers
- * @param faults what was done to the cluster, in words
+ * @param cell the run's parameters
+ * @param build the fingerprint of the product build under test
+ * @param status the overall verdict
+ * @param reasons why the run is not valid
+ * @param verdicts the verdicts of all checkers
+ * @param faults the fault log
  * @param figures rates and latencies
- * @param seconds how long all of it took
- * @param parts how long each part of that took, in milliseconds
+ * @param seconds the total duration
+ * @param parts the duration of each phase, in milliseconds
  */
 public record Outcome(
         Cell cell,
@@ -36,13 +36,13 @@ public record Outcome(
         faults = List.copyOf(faults);
     }
 
-    /** What a run shows. */
+    /** The overall verdict on a run. */
     public enum Status {
-        /** Every promise was kept, under faults that bit and traffic that was dense enough to tell. */
+        /** All guarantees held, the faults took effect, and enough operations succeeded. */
         VALID(0),
-        /** A promise was broken. */
+        /** A guarantee was violated. */
         VIOLATION(1),
-        /** Nothing: a fault did not bite, traffic was too thin, or a checker came to no end. */
+        /** Inconclusive: a fault had no effect, too few operations succeeded, or a checker could not decide. */
         INVALID_RUN(3);
 
         private final int exitCode;
@@ -51,7 +51,7 @@ public record Outcome(
             this.exitCode = exitCode;
         }
 
-        /** What several runs show together: a violation weighs most, and no run shows nothing. */
+        /** Combines the statuses of several runs. A violation takes precedence, and an empty list is inconclusive. */
         public static Status of(Collection<Status> runs) {
             if (runs.contains(VIOLATION)) {
                 return VIOLATION;
@@ -59,13 +59,13 @@ public record Outcome(
             return runs.isEmpty() || runs.contains(INVALID_RUN) ? INVALID_RUN : VALID;
         }
 
-        /** Exit code of the command. */
+        /** The exit code of {@code bin/jepsen} for this status. */
         public int exitCode() {
             return exitCode;
         }
     }
 
-    /** What is kept of it beside its history. */
+    /** The form that is saved next to the history. */
     public RunRecord toRecord() {
         return new RunRecord(
                 cell.workload().word(),
@@ -84,10 +84,10 @@ public record Outcome(
                 figures);
     }
 
-    /** One line about it. */
+    /** A one-line summary, followed by the reasons if the run is not valid. */
     public String summary() {
         return String.format(
-                "%-9s x %-11s %-11s %6d operations, %5d unknown, %2d faults, longest silence %d s, %d s in all%s",
+                "%-9s x %-11s %-11s %6d operations, %5d unknown, %2d faults, longest outage %d s, %d s total%s",
                 cell.workload().word(),
                 cell.faults().word(),
                 status,

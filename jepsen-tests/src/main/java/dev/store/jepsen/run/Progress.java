@@ -6,7 +6,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.function.ToLongFunction;
 
-/** Says now and then what a run is doing. */
+/** Prints operation counts and the current fault every five seconds. */
 final class Progress implements AutoCloseable {
     private static final int EVERY_SECONDS = 5;
 
@@ -26,7 +26,7 @@ final class Progress implements AutoCloseable {
         thread.start();
     }
 
-    /** What is being done to the cluster; empty for nothing. */
+    /** Sets the name of the current fault, or an empty string for none. */
     void during(String name) {
         fault = name;
     }
@@ -43,8 +43,8 @@ final class Progress implements AutoCloseable {
                 return;
             }
             out.println("  " + second + " s: " + count.applyAsLong(OpType.OK) + " ok, " + count.applyAsLong(OpType.FAIL)
-                    + " refused, " + count.applyAsLong(OpType.INFO) + " unknown"
-                    + (fault.isEmpty() ? "" : "; now " + fault));
+                    + " failed, " + count.applyAsLong(OpType.INFO) + " unknown"
+                    + (fault.isEmpty() ? "" : "; injecting " + fault));
         }
     }
 }

@@ -18,11 +18,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** Traffic and faults on a running cluster, from the first call to the last read. Used by one thread. */
+/** Runs the workloads and the nemesis on a started cluster, up to and including the final reads. Not thread-safe. */
 final class Round implements AutoCloseable {
-    /** So that there is something that the first fault can take away. */
+    /** The time before the first fault, so that there is data to lose. */
     private static final Duration BEFORE = Duration.ofSeconds(1);
-    /** As long as a call waits for an answer: most clients have one that began when all was whole again. */
+    /**
+     * The time after the last fault. It equals the request timeout, so most clients send a request to the recovered
+     * cluster.
+     */
     private static final Duration AFTER = Duration.ofSeconds(2);
 
     private static final Duration HEAL = Duration.ofSeconds(90);
@@ -38,11 +41,11 @@ final class Round implements AutoCloseable {
     private final Progress progress;
 
     /**
-     * A round.
+     * Creates a round.
      *
-     * @param cells of one fault, time, seed and size; each has a workload of its own
-     * @param recorder of what concerns all of them; each cell's history is a part of it
-     * @param histories takes the history of each cell
+     * @param cells cells that differ only in their workloads
+     * @param recorder records events that belong in every cell's history, such as faults
+     * @param histories the recorder of each cell
      */
     Round(List<Cell> cells, Cluster cluster, Recorder recorder, List<Recorder> histories, PrintStream out) {
         this.cell = cells.get(0);
@@ -55,13 +58,13 @@ final class Round implements AutoCloseable {
         }
         this.population = new Population(nodes, cell.size().clients());
         this.nemesis = new Nemesis(cluster, recorder, new Random(random.nextLong()));
-        // History is forgotten up to where all timelines have been written down, and never further.
+        // Never compact beyond the revision up to which all timelines have been recorded.
         this.compactor = new Compactor(nodes, recorder, new Random(random.nextLong()), this::seen);
         this.progress = new Progress(
                 type -> lanes.stream().mapToLong(lane -> lane.count(type)).sum(), out);
     }
 
-    /** What was done to the cluster, in words. */
+    /** The fault log. */
     List<String> faults() {
         return nemesis.log();
     }
@@ -101,8 +104,8 @@ final class Round implements AutoCloseable {
     }
 
     /**
-     * Every fault of the group has its turn before one has another, in an order that the seed decides. Where several
-     * workloads share the time, it lasts until each fault has had one.
+     * Injects the group's faults in an order shuffled by the seed, each once before any is repeated. If several
+     * workloads share the cluster, the run continues past its duration until every fault has been injected.
      */
     private void hurt() {
         long end = System.nanoTime() + Duration.ofSeconds(cell.seconds()).toNanos();
@@ -123,7 +126,7 @@ final class Round implements AutoCloseable {
             progress.during(fault.word());
             nemesis.strike(fault);
             progress.during("");
-            // Between two faults, and not after the last one: there AFTER comes anyway.
+            // Pause between faults, but not past the end of the run, where the AFTER pause follows.
             long pause = Duration.ofMillis(500 + random.nextInt(1_500)).toNanos();
             Await.pass(Duration.ofNanos(Math.min(pause, Math.max(0, end - System.nanoTime()))));
         }
@@ -137,7 +140,7 @@ final class Round implements AutoCloseable {
             try {
                 lane.close();
             } catch (RigException e) {
-                // Thrown before, by play, unless that had failed for a better reason.
+                // play has already thrown this exception, or a more informative one.
             }
         }
         population.close();

@@ -31,15 +31,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Does runs, one after the other, and keeps what they leave. */
+/**
+ * Executes runs one at a time: starts a cluster, runs workloads and faults, checks the histories and saves the results.
+ */
 public final class Runner {
-    /** Snapshots and logs so small that all of it happens all the time. */
+    /** Settings that make snapshots and log purges happen constantly. */
     private static final Map<String, String> SETTINGS = Map.of(
             "snapshot.log-bytes", "1MiB",
             "snapshot.interval", "3s",
             "snapshot.keep-log-entries", "100",
             "history.keep-time", "0s");
-    /** So few that a crowd can be had. */
+    /** A low connection limit, which the {@code crowd} fault can reach. */
     private static final int CONNECTIONS = 128;
 
     private final PrintStream out;
@@ -47,11 +49,11 @@ public final class Runner {
     private final Tampering tampering;
 
     /**
-     * A runner.
+     * Creates a runner.
      *
-     * @param out for progress
-     * @param namespaces whether nodes may be put in network namespaces where this is possible
-     * @param tampering what is done to the nodes themselves
+     * @param out receives progress messages
+     * @param namespaces whether to put nodes in network namespaces where the machine allows it
+     * @param tampering the bugs to seed into the nodes
      */
     public Runner(PrintStream out, boolean namespaces, Tampering tampering) {
         this.out = out;
@@ -59,24 +61,24 @@ public final class Runner {
         this.tampering = tampering;
     }
 
-    /** Removes what dead runs have left behind; says what it did. */
+    /** Removes the leftovers of killed runs, and prints what it removed. */
     public void prepare() {
         List<String> removed = Leftovers.remove();
         if (!removed.isEmpty()) {
-            out.println("removed what dead runs had left: " + removed);
+            out.println("removed leftovers of killed runs: " + removed);
         }
     }
 
-    /** Does a run; its folder holds history, logs, faults and configuration afterwards. */
+    /** Executes a run, and saves its history, logs, faults and settings in a directory. */
     public Outcome run(Cell cell, Path folder) {
         return run(List.of(cell), one -> folder).get(0);
     }
 
     /**
-     * Does a run of several workloads on one cluster, each with a history of its own, which is judged by itself.
+     * Runs several workloads on one cluster. Each has its own history, which is checked separately.
      *
-     * @param cells that differ by their workloads only
-     * @param folders the folder of each
+     * @param cells cells that differ only in their workloads
+     * @param folders the output directory of each cell
      */
     public List<Outcome> run(List<Cell> cells, Function<Cell, Path> folders) {
         Laps laps = new Laps();
@@ -96,7 +98,7 @@ public final class Runner {
             cells.forEach(cell -> cluster.keepLogs(folders.apply(cell)));
         } catch (RigException e) {
             status = Outcome.Status.INVALID_RUN;
-            reasons.add("no cluster to begin with: " + e.getMessage());
+            reasons.add("the cluster did not start: " + e.getMessage());
         }
         laps.end("end");
         List<Outcome> outcomes = new ArrayList<>();
@@ -162,7 +164,7 @@ public final class Runner {
             reasons.add(String.valueOf(e.getMessage()));
             return Outcome.Status.INVALID_RUN;
         } catch (RigException e) {
-            reasons.add("the cluster is not as it should be: " + e.getMessage());
+            reasons.add("the cluster misbehaved: " + e.getMessage());
             return Outcome.Status.VIOLATION;
         } finally {
             round.close();
@@ -178,20 +180,20 @@ public final class Runner {
         long least = (long) cell.workload().floor() * cell.seconds() / 2;
         if (figures.ok() < least) {
             reasons.add(
-                    "traffic too thin: " + figures.ok() + " operations answered (expected: at least " + least + ")");
+                    "too few operations: " + figures.ok() + " succeeded (expected: at least " + least + ")");
             return Outcome.Status.INVALID_RUN;
         }
         if (cell.faults() != FaultGroup.NONE && figures.bites() == 0) {
-            reasons.add("no fault bit");
+            reasons.add("no fault took effect");
             return Outcome.Status.INVALID_RUN;
         }
         return Outcome.Status.VALID;
     }
 
     /**
-     * What verdicts show together.
+     * Combines verdicts into the status of a run.
      *
-     * @param reasons takes those that are not valid, in words
+     * @param reasons receives a description of each verdict that is not valid
      */
     public static Outcome.Status worst(List<Verdict> verdicts, List<String> reasons) {
         boolean broken = false;
@@ -223,7 +225,7 @@ public final class Runner {
                 all,
                 apart || needs.contains(Need.NAMESPACES),
                 needs.contains(Need.DISKS),
-                // The shim also records syncs, for the check of acknowledgements.
+                // The shim also records syncs, which MajoritySyncChecker needs.
                 Need.SHIMS.obstacle().isEmpty() || tampering.lyingSyncs(),
                 needs.contains(Need.LINKS),
                 tampering.classes(),
@@ -242,7 +244,7 @@ public final class Runner {
             lines.add(Laps.words(outcome.parts()));
             outcome.verdicts().forEach(verdict -> lines.add(verdict.toString()));
             Files.write(folder.resolve("outcome.txt"), lines);
-            // Last: a folder that has it is one of a run that came to its end.
+            // Written last, so that its presence marks a complete run.
             JsonFile.write(folder.resolve(RunRecord.FILE), outcome.toRecord());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write to " + folder, e);

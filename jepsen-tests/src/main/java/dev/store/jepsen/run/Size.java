@@ -1,14 +1,14 @@
 package dev.store.jepsen.run;
 
 /**
- * How much there is before a run begins, beside its traffic.
+ * The background load of a run: initial data and idle clients, in addition to the workload.
  *
- * @param keys how many entries
- * @param stateBytes of all their values together
- * @param clients how many more clients, each with a connection and a watch of its own
+ * @param keys the number of keys
+ * @param stateBytes the total size of their values
+ * @param clients the number of additional clients, each with its own connection and watch
  */
 public record Size(long keys, long stateBytes, int clients) {
-    /** Nothing: a fresh cluster, and the clients of the workload. */
+    /** An empty cluster with only the workload's clients. */
     public static final Size NONE = new Size(0, 0, 0);
 
     private static final long MOST_VALUE_BYTES = 1024 * 1024;
@@ -24,12 +24,12 @@ public record Size(long keys, long stateBytes, int clients) {
         }
     }
 
-    /** Whether there is any state to begin with. */
+    /** Whether the cluster starts with data. */
     public boolean hasState() {
         return keys > 0;
     }
 
-    /** Whether it is more than a fresh cluster. */
+    /** Whether there is neither initial data nor an additional client. */
     public boolean isNone() {
         return equals(NONE);
     }

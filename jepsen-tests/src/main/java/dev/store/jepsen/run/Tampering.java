@@ -4,13 +4,13 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What is done to the nodes themselves, to see whether a run finds it.
+ * Deliberate defects in the nodes, used to test that a run detects them.
  *
- * @param classes classes before those of the distribution
- * @param lyingSyncs whether syncs do nothing and say that they did, from when the cluster serves
+ * @param classes class directories that precede the distribution on the class path
+ * @param lyingSyncs whether syncs report success without doing anything, once the cluster has started
  */
 public record Tampering(List<Path> classes, boolean lyingSyncs) {
-    /** Nothing: the product as it is. */
+    /** The unmodified product. */
     public static final Tampering NONE = new Tampering(List.of(), false);
 
     public Tampering {

@@ -7,11 +7,11 @@ import java.util.Random;
 import java.util.function.Supplier;
 
 /**
- * What workloads are made of.
+ * The inputs from which a workload is created.
  *
- * @param nodes to talk to
- * @param recorder of what is said
- * @param random for what is left to chance
- * @param revision the newest revision that anybody has seen
+ * @param nodes the nodes to send requests to
+ * @param recorder records the workload's history
+ * @param random the source of random choices
+ * @param revision the newest revision that the run has observed
  */
 record Traffic(List<Node> nodes, Recorder recorder, Random random, Supplier<Long> revision) {}

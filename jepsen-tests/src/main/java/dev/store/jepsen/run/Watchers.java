@@ -12,25 +12,27 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Who watches beside every workload: one at each node and some that wander, which are held against the guarantees of watch.
- * The first wanderer's sightings are the timeline of the run.
+ * The background watchers of every workload, whose events are checked against the watch guarantees.
+ *
+ * <p>One watcher is pinned to each node. Others, the "wanderers", reconnect to random nodes. The events of one further
+ * such watcher are the run's timeline, the reference list of all changes.
  */
 final class Watchers implements AutoCloseable {
     private static final int WANDERERS = 2;
 
-    /** The one of the timeline first; none at all if nobody is to watch. */
+    /** The timeline's watcher comes first. Empty if the run has no watchers. */
     private final List<WatchProcess> all;
 
     private Watchers(List<WatchProcess> all) {
         this.all = List.copyOf(all);
     }
 
-    /** Nobody. */
+    /** No watchers. */
     static Watchers none() {
         return new Watchers(List.of());
     }
 
-    /** All that watch the keys of a prefix from now on. */
+    /** Starts watchers of a key prefix, from the next revision on. */
     static Watchers of(Cluster cluster, String prefix, Random random) {
         List<Node> nodes = cluster.nodes();
         long first = cluster.leader().client().status().getHeader().getRevision() + 1;
@@ -45,19 +47,19 @@ final class Watchers implements AutoCloseable {
         return new Watchers(all);
     }
 
-    /** Up to where the timeline is written down; 0 if nobody does. */
+    /** The revision up to which the timeline has been recorded, or 0 if there are no watchers. */
     long seen() {
         return all.isEmpty() ? 0 : all.get(0).seen();
     }
 
-    /** Waits until the timeline is written down up to a revision. */
+    /** Waits until the timeline has been recorded up to a revision. */
     void awaitRevision(long revision, Duration limit) {
         if (!all.isEmpty()) {
             all.get(0).awaitRevision(revision, limit);
         }
     }
 
-    /** Writes the timeline and what all the others saw into the history, when they have come that far. */
+    /** Waits until all watchers have reached a revision, then writes their events and the timeline to the history. */
     void record(Recorder.Worker worker, long until, Duration limit) {
         if (all.isEmpty()) {
             return;

@@ -20,40 +20,40 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Kinds of traffic, by the name that users give them. */
+/** The values of {@code --workload}. */
 public enum WorkloadKind {
     /** Reads, writes, compare-and-sets and deletions of single keys. */
     REGISTER(10, traffic -> new RegisterWorkload(traffic.nodes(), traffic.recorder(), traffic.random())),
-    /** Unique elements, and reads of all of them. */
+    /** Adds unique elements to a set, and reads the whole set. */
     SET(10, traffic -> new SetWorkload(traffic.nodes(), traffic.recorder(), traffic.random())),
     /** Transactions that append to lists and read them. */
     APPEND(5, traffic -> new AppendWorkload(traffic.nodes(), traffic.recorder(), traffic.random())),
-    /** Transfers between accounts, and reads of all of them, now and as they were. */
+    /** Transfers between accounts, and reads of all balances at the current and at past revisions. */
     BANK(5, traffic -> new BankWorkload(traffic.nodes(), traffic.recorder(), traffic.random())),
-    /** Many watchers that come, go, lose their connection and stall. */
+    /** Many watchers that start, stop, lose their connections and stall. */
     WATCH(10, traffic -> new WatchWorkload(traffic.nodes(), traffic.recorder(), traffic.random(), traffic.revision())),
-    /** Leases that are kept alive for a while. */
+    /** Leases that are kept alive for a while and then left to expire. */
     LEASE(2, traffic -> new LeaseWorkload(traffic.nodes(), traffic.recorder(), traffic.random())),
-    /** Locks whose holders sometimes hold for too long, and what they protect. */
+    /** Locks whose holders sometimes outlive their leases, and the resources that the locks protect. */
     LOCK(5, traffic -> new LockWorkload(traffic.nodes(), traffic.recorder(), traffic.random(), 1)),
-    /** Semaphores of three permits. */
+    /** Semaphores with three permits. */
     SEMAPHORE(5, traffic -> new LockWorkload(traffic.nodes(), traffic.recorder(), traffic.random(), 3)),
-    /** Elections and their observers. */
+    /** Leader elections and their observers. */
     ELECTION(2, traffic -> new ElectionWorkload(traffic.nodes(), traffic.recorder(), traffic.random())),
-    /** Instances of services that come, send heartbeats and fall silent. */
+    /** Service instances that register, send heartbeats and then stop sending them. */
     REGISTRY(2, traffic -> new RegistryWorkload(traffic.nodes(), traffic.recorder(), traffic.random())),
-    /** Configuration entries that are published, rolled back and followed. */
+    /** Configuration entries that are published, rolled back and subscribed to. */
     CONFIG(5, traffic -> new ConfigWorkload(traffic.nodes(), traffic.recorder(), traffic.random())),
-    /** Writes that are sent several times under one name. */
+    /** Idempotent writes that are sent several times with the same operation id. */
     ONCE(8, traffic -> new OnceWorkload(traffic.nodes(), traffic.recorder(), traffic.random())),
-    /** Writes by a right that is given and taken all the time. */
+    /** Writes that depend on a permission which is constantly granted and revoked. */
     ACCESS(8, traffic -> new AccessWorkload(traffic.nodes(), traffic.recorder(), traffic.random())),
-    /** Programs that use all of the Java client and live through everything. */
+    /** Long-running applications that use all features of the Java client. */
     APPLICATION(5, traffic -> new ApplicationWorkload(traffic.nodes(), traffic.recorder(), traffic.random()));
 
     private final int floor;
 
-    @SuppressWarnings("ImmutableEnumChecker") // without state
+    @SuppressWarnings("ImmutableEnumChecker") // stateless
     private final Function<Traffic, Workload> make;
 
     WorkloadKind(int floor, Function<Traffic, Workload> make) {
@@ -61,12 +61,12 @@ public enum WorkloadKind {
         this.make = make;
     }
 
-    /** Fewer operations a second than this, over a whole run, show nothing. */
+    /** The base rate in operations per second. A run in which less than half of this rate succeeds is inconclusive. */
     int floor() {
         return floor;
     }
 
-    /** Whether its history can be judged under these faults: a restore takes away what was acknowledged. */
+    /** Whether this workload's history can be checked under these faults. A restore loses acknowledged writes. */
     public boolean suits(FaultGroup faults) {
         return faults != FaultGroup.RESTORE || this == SET || this == APPLICATION;
     }
@@ -75,12 +75,12 @@ public enum WorkloadKind {
         return make.apply(traffic);
     }
 
-    /** Its name as users write it. */
+    /** The name on the command line. */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** The kind of this name; throws IllegalArgumentException naming all. */
+    /** Parses a name. Throws IllegalArgumentException with the list of valid names. */
     public static WorkloadKind of(String word) {
         return Arrays.stream(values())
                 .filter(kind -> kind.word().equals(word))

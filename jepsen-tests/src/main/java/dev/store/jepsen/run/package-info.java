@@ -1,4 +1,4 @@
-/** One cell of the matrix: a cluster, traffic, faults, and what the history says of them. */
+/** Executes one run: starts a cluster, applies workloads and faults, and checks the resulting histories. */
 @NullMarked
 package dev.store.jepsen.run;
 

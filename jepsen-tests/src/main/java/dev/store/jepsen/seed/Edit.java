@@ -1,10 +1,10 @@
 package dev.store.jepsen.seed;
 
 /**
- * One change of the text of a source file.
+ * A text replacement in a source file.
  *
- * @param file path in the checkout
- * @param before text that must be there exactly once
- * @param after text in its place
+ * @param file the path within the checkout
+ * @param before the text to replace, which must occur exactly once
+ * @param after the replacement
  */
 record Edit(String file, String before, String after) {}

@@ -2,9 +2,12 @@ package dev.store.jepsen.seed;
 
 import java.util.List;
 
-/** Defects that the faces and the Java client once had, each with the {@linkplain Models model} that must find it. */
+/**
+ * Bugs that can be seeded into the services and the Java client, each with the {@linkplain Models model} that must
+ * detect it.
+ */
 enum FaceBug {
-    /** Whoever cancels {@code tryLock} goes on waiting, and holds in the end what nobody knows of. */
+    /** A cancelled {@code tryLock} keeps waiting, and eventually holds the lock without the application's knowledge. */
     TRIED_AND_HELD(
             "locks",
             api("locks/LockClient", "tried.whenAbandoned(() -> asked.cancel(false));", ""),
@@ -12,7 +15,7 @@ enum FaceBug {
                     "locks/LockClient",
                     "if (!tried.settle(Optional.of(held))) {",
                     "if (!tried.settle(Optional.of(held)) && false) {")),
-    /** A grant that crosses with the cancel is given back by nobody. */
+    /** A grant that races with a cancellation is never released. */
     GRANT_LOST_ON_THE_WAY(
             "locks",
             api(
@@ -23,22 +26,22 @@ enum FaceBug {
                     "locks/Asking",
                     "if (!asked.settle(granted)) {\n            granted.giveBack();",
                     "if (!asked.settle(granted)) {\n            place.gone();")),
-    /** The inner of two locks of one owner gives the outer one away. */
+    /** Releasing the inner of two nested locks of one owner also releases the outer one. */
     INNER_GIVES_OUTER_AWAY(
             "locks",
             api(
                     "locks/Places",
                     "if (users.containsKey(id)) {\n                return NOTHING;",
                     "if (id == null) {\n                return NOTHING;")),
-    /** Who only tries takes the place of the call of the same owner that waits. */
+    /** A try-lock displaces a waiting lock call of the same owner. */
     TRYING_TAKES_THE_PLACE(
             "locks", server("service/locks/LockCall", "if (ask.waitMs() > 0) {", "if (ask.waitMs() >= 0) {")),
-    /** One permit too many is granted. */
+    /** A semaphore grants one permit too many. */
     PERMIT_TOO_MANY(
             "semaphores",
             server("service/locks/Queue", "holders < next.queue().permits();", "holders <= next.queue().permits();"),
             raft("keyspace/LockGuards", "rank < permits && cursor.next()", "rank <= permits && cursor.next()")),
-    /** A party that has cancelled still counts. */
+    /** A party that has cancelled still counts towards the barrier. */
     GHOST_IN_THE_BARRIER(
             "barriers",
             api(
@@ -49,45 +52,50 @@ enum FaceBug {
                     "locks/Barrier",
                     "if (!entered.settle(null)) {\n                place.giveBack();",
                     "if (!entered.settle(null) && false) {\n                place.giveBack();")),
-    /** A barrier opens with a party that has left since it was counted. */
+    /** A barrier opens although a party has left since it was counted. */
     OPENED_WITHOUT_A_PARTY(
             "barriers", server("service/locks/BarrierCommands", "counted.forEach(txn::whenModifiedAt);", "")),
-    /** Who wants to leave at the moment of the opening is told that it did, while the others count on it. */
+    /**
+     * A party that leaves just as the barrier opens gets a successful response, although the other parties count on it.
+     */
     LEFT_BEHIND_THE_OPENING(
             "barriers",
             server(
                     "service/locks/EnterBarrierCall",
                     "return !withdrawn.getSucceeded()\n",
                     "return revision < 0 && !withdrawn.getSucceeded()\n")),
-    /** An instance that the cluster forgot comes back without what it had reported. */
+    /** An instance that registers again after the cluster dropped it loses the check results that it had reported. */
     REPORTS_FORGOTTEN(
             "registry",
             api(
                     "discovery/RegisteredInstance",
                     "return CompletableFuture.allOf(reports.all().stream()",
                     "return CompletableFuture.allOf(reports.all().stream().limit(0)")),
-    /** An instance that the cluster forgot comes back as it was registered, not as it was last. */
+    /** An instance that registers again after the cluster dropped it loses the updates since its first registration. */
     CHANGES_FORGOTTEN(
             "registry",
             api(
                     "discovery/RegisteredInstance",
                     "if (change.hasWeight()) {",
                     "if (change.hasWeight() && description == null) {")),
-    /** A new process is well from the life before. */
+    /** A new process inherits the healthy status of the previous process with the same instance name. */
     WELL_FROM_THE_LIFE_BEFORE(
             "registry",
             server(
                     "service/discovery/ResultsThatStay",
                     "instance.getTtlMs() == 0 || before.isOf(registration);",
                     "true;")),
-    /** The farewell of an old process removes the instance of the new one. */
+    /** An old process's deregistration removes the instance that a newer process registered. */
     FAREWELL_FOR_ANOTHER(
             "registry",
             server(
                     "service/discovery/Registry",
                     "return registration.isEmpty()\n",
                     "return !registration.isBlank() || registration.isEmpty()\n")),
-    /** Instances that are starting count as failed, so that all are called. */
+    /**
+     * Starting instances count as failed, which triggers protection (the panic threshold) and sends calls to all
+     * instances.
+     */
     STARTING_IS_FAILING(
             "balancers",
             server("service/discovery/ServiceSnapshot", "} else if (!instance.neverWell()) {", "} else {"),
@@ -95,7 +103,7 @@ enum FaceBug {
                     "service/discovery/Selection",
                     "(service.isProtected() && !live.neverWell())",
                     "service.isProtected()")),
-    /** An instance that has never answered counts as the quickest. */
+    /** An instance that has never responded counts as the fastest. */
     SILENCE_IS_QUICK(
             "balancers",
             api(
@@ -106,9 +114,9 @@ enum FaceBug {
                     "discovery/Backend",
                     "return underWay == 0 ? faded : Math.max(faded, (double) (nowNanos - quietSinceNanos));",
                     "return faded;")),
-    /** A client that starts without a member does not know the policy. */
+    /** A client that starts while no member is reachable does not know the traffic policy. */
     POLICY_NOT_KEPT("balancers", api("discovery/LastKnownFile", "                    .setPolicy(policy)\n", "")),
-    /** After weights have become smaller, turns go on as they were dealt out before. */
+    /** After weights are lowered, the balancer keeps the schedule that it computed from the old weights. */
     WEIGHTS_OF_BEFORE(
             "balancers",
             api(
@@ -119,32 +127,32 @@ enum FaceBug {
                     "discovery/Shares",
                     "    T next() {",
                     "    boolean hasTurns() {\n        return !turns.isEmpty();\n    }\n\n    T next() {")),
-    /** The difference is taken from a version that was never in force. */
+    /** A diff is computed against a version that never took effect. */
     DIFFERENCE_FROM_ABORTED(
             "configuration",
             server("service/configuration/ConfigReads", "stored.inForceBefore(name, record, to);", "to - 1;")),
-    /** A subscriber whose listener fails is told nothing more. */
+    /** A configuration subscriber gets no more updates after its listener throws. */
     DEAF_SUBSCRIBER(
             "configuration",
             api(
                     "configuration/ConfigSubscriber",
                     "return \"\";\n        } catch (RuntimeException | Error e) {",
                     "return \"\";\n        } catch (IllegalStateException e) {")),
-    /** A watch of services whose listener fails tells nothing more. */
+    /** A service watch delivers no more updates after its listener throws. */
     DEAF_WATCH(
             "subscriptions",
             api(
                     "discovery/Following",
                     "call.run();\n                } catch (RuntimeException | Error e) {",
                     "call.run();\n                } catch (IllegalStateException e) {")),
-    /** What was deleted while an application was away comes back from its files. */
+    /** An entry that was deleted while an application was down reappears from the application's cache files. */
     DELETED_COMES_BACK(
             "subscriptions",
             api("configuration/ConfigSubscriber", "if (!swept && files != null) {", "if (!swept && files == null) {"));
 
     private final String face;
 
-    @SuppressWarnings("ImmutableEnumChecker") // never changed
+    @SuppressWarnings("ImmutableEnumChecker") // immutable
     private final List<Edit> edits;
 
     FaceBug(String face, Edit... edits) {
@@ -152,7 +160,7 @@ enum FaceBug {
         this.edits = List.of(edits);
     }
 
-    /** Whose model is to find it. */
+    /** The name of the model that must detect the bug. */
     String face() {
         return face;
     }

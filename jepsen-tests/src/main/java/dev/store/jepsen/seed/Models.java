@@ -10,14 +10,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The models of the faces, which lie beside the tests of the server: applications that cancel, time out and reconnect at every
- * step, held against what is promised. They run with a server in a JVM of their own.
+ * Runs the model-based tests from the server's test sources, together with a server in a separate JVM. They simulate
+ * applications that cancel, time out and reconnect at any step, and check the results against a model of each service.
  *
- * @param folder for the server, its log, and how far each face has come
- * @param patches classes before those of the distribution
+ * @param folder the directory for the server's data and log, and for each model's next seed
+ * @param patches class directories that precede the distribution on the class path
  */
 public record Models(Path folder, List<Path> patches) {
-    /** In place of a seed: behind the last one that was played in the folder. */
+    /** A seed argument that means: continue after the last seed that was run in this directory. */
     public static final long GO_ON = -1;
 
     private static final String MAIN = "dev.store.server.model.Play";
@@ -27,13 +27,13 @@ public record Models(Path folder, List<Path> patches) {
     }
 
     /**
-     * Plays one seed after the other, and writes what comes of it to a file or to this process' output.
+     * Runs the models with consecutive seeds.
      *
-     * @param faces pattern of their names
-     * @param seed where each begins, or {@link #GO_ON}
-     * @param seconds how long each goes on
-     * @param output null for this process' own
-     * @return whether every promise was kept
+     * @param faces a pattern of model names
+     * @param seed the first seed of each model, or {@link #GO_ON}
+     * @param seconds how long each model runs
+     * @param output the file for the results, or null for this process's standard output
+     * @return whether all guarantees held
      */
     public boolean play(String faces, long seed, long seconds, @Nullable Path output) {
         Distribution distribution = Distribution.find();
@@ -60,8 +60,8 @@ public record Models(Path folder, List<Path> patches) {
             return switch (code) {
                 case 0 -> true;
                 case 1 -> false;
-                case 2 -> throw new IllegalArgumentException("--only: " + faces + " (expected: a pattern of faces)");
-                default -> throw new RigException("the models ended with " + code + "; see " + folder + "/log.txt");
+                case 2 -> throw new IllegalArgumentException("--only: " + faces + " (expected: a pattern that matches a model's name)");
+                default -> throw new RigException("the models exited with code " + code + "; see " + folder + "/log.txt");
             };
         } catch (IOException e) {
             throw new RigException("cannot run the models in " + folder, e);
@@ -71,7 +71,7 @@ public record Models(Path folder, List<Path> patches) {
         }
     }
 
-    /** The seed that comes next for a face. */
+    /** The next seed of a model. */
     long next(String face) {
         Path next = folder.resolve(face + ".next");
         try {

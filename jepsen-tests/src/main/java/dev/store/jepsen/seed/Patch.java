@@ -16,20 +16,20 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
 /**
- * Classes with a defect, made of the product's sources by the run: they stand before those of the distribution on the class
- * path of its nodes, and nowhere else. An edit that finds no place any more fails, so that no defect is tested that is none.
+ * Compiles product sources with a seeded bug. The classes precede the distribution on the class path of the test nodes,
+ * and are used nowhere else. An edit whose text is no longer found fails, so that a run never tests unmodified code.
  */
 final class Patch {
     private static final String RELEASE = "17";
 
     private Patch() {}
 
-    /** Compiles changed sources into a folder. */
+    /** Applies the edits to copies of the sources, and compiles them into a directory. */
     static Path compile(List<Edit> edits, Path folder) {
         Distribution distribution = Distribution.find();
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         if (compiler == null) {
-            throw new RigException("seeded bugs need a JDK, this is a JRE");
+            throw new RigException("seeded bugs need a JDK, but this is a JRE");
         }
         Path classes = folder.resolve("classes");
         StringWriter messages = new StringWriter();
@@ -82,8 +82,8 @@ final class Patch {
     static String apply(Edit edit, String text) {
         int at = text.indexOf(edit.before());
         if (at < 0 || text.indexOf(edit.before(), at + 1) >= 0) {
-            throw new RigException(edit.file() + " has \"" + edit.before()
-                    + "\" not exactly once (expected: once; mend the seeded bug)");
+            throw new RigException(edit.file() + " does not contain \"" + edit.before()
+                    + "\" exactly once; update the seeded bug to match the source");
         }
         return text.replace(edit.before(), edit.after());
     }

@@ -4,14 +4,17 @@ import dev.store.jepsen.nemesis.FaultGroup;
 import dev.store.jepsen.run.WorkloadKind;
 import java.util.List;
 
-/** Defects of the kinds that were found in stores like this one, and the runs that must find them. */
+/**
+ * Bugs of the kinds found in similar stores, each with the workload and faults that must detect it. Seeding them into
+ * the product tests the checkers, as in mutation testing.
+ */
 enum SeededBug {
-    /** A leader answers reads without asking whether it still leads (etcd 741, 20418). */
+    /** A leader serves reads without confirming that it is still the leader (etcd 741, 20418). */
     STALE_READ(
             WorkloadKind.REGISTER,
             FaultGroup.PARTITION,
             raft("consensus/read/ReadIndex", "if (next.proven()) {", "if (!next.readers.isEmpty()) {")),
-    /** Answers that were asked for before a reader came are shared with it. */
+    /** A read shares a read index that was requested before the read arrived. */
     SHARED_STALE_READ(
             WorkloadKind.REGISTER,
             FaultGroup.SLOW_NET,
@@ -21,8 +24,8 @@ enum SeededBug {
                     "if (current == null) {\n                waiting.add(reader);\n            } else {\n"
                             + "                current.readers.add(reader);")),
     /**
-     * The log is acknowledged before it is on disk. It would be there milliseconds later, and a power loss would have to
-     * come in between: so the syncs that are not waited for do nothing at all.
+     * Log entries are acknowledged before they are synced. They would reach the disk milliseconds later, and a power
+     * loss would have to hit that window, so the run also turns syncs into no-ops.
      */
     NO_SYNC(
             true,
@@ -38,7 +41,7 @@ enum SeededBug {
             WorkloadKind.SET,
             FaultGroup.COMBINED,
             raft("consensus/replication/AppenderGrpcFactory", "GuardedServer.of(raftServer)", "raftServer")),
-    /** What was applied is written down now and then only, beside the data (etcd 13766). */
+    /** The applied index is persisted only occasionally, not atomically with the data (etcd 13766). */
     APPLIED_INDEX_APART(
             WorkloadKind.BANK,
             FaultGroup.KILL,
@@ -47,7 +50,7 @@ enum SeededBug {
                     "image.put(Rows.META_STATE, after.encode());\n        beginWrite();",
                     "if (position.index() % 50 == 0) {\n            image.put(Rows.META_STATE, after.encode());\n"
                             + "        }\n        beginWrite();")),
-    /** One event in ten thousand is left out: a run must deliver many times as many. */
+    /** One watch event in ten thousand is dropped, so a run must deliver many times that number. */
     DROPPED_EVENT(
             60,
             WorkloadKind.WATCH,
@@ -58,7 +61,7 @@ enum SeededBug {
                     "watcher.lastOfferNanos = now;\n                if (java.util.concurrent.ThreadLocalRandom.current()"
                             + ".nextInt(10_000) == 7) {\n                    continue;\n                }\n"
                             + "                if (")),
-    /** A watch that is resumed begins one revision too early. */
+    /** A resumed watch starts one revision too early. */
     DUPLICATE_AFTER_RECONNECT(
             WorkloadKind.WATCH,
             FaultGroup.NONE,
@@ -66,7 +69,7 @@ enum SeededBug {
                     "watch/RingWatchHub",
                     "? current + 1 : spec.startRevision();",
                     "? current + 1 : Math.max(compacted, spec.startRevision() - 1);")),
-    /** Changes at the compaction revision are taken for compacted (etcd 18089, 19179). */
+    /** Changes at the compaction revision are treated as compacted (etcd 18089, 19179). */
     EVENT_LOST_AT_COMPACTION(
             WorkloadKind.WATCH,
             FaultGroup.KILL,
@@ -74,7 +77,7 @@ enum SeededBug {
                     "keyspace/StoredHistory",
                     ".read(fromRevision, after, through)",
                     ".read(fromRevision == meta.compactRevision() ? fromRevision + 1 : fromRevision, after, through)")),
-    /** Progress is told for more than was sent (etcd 15220). */
+    /** A progress notification is ahead of the events that were sent (etcd 15220). */
     EARLY_PROGRESS(
             WorkloadKind.WATCH,
             FaultGroup.NONE,
@@ -90,12 +93,12 @@ enum SeededBug {
                     "watch/RingWatchHub",
                     "if (watcher.answerProgress(dispatched)) {",
                     "if (watcher.answerProgress(dispatched + 4)) {")),
-    /** A repeated change is done again. */
+    /** A retried write is applied again. */
     BLIND_RETRY(
             WorkloadKind.ONCE,
             FaultGroup.NONE,
             raft("keyspace/SessionTable", "if (sequence > session.highest) {", "if (sequence > 0) {")),
-    /** A member that starts has forgotten whose changes it has done. */
+    /** A restarted member loses its deduplication table. */
     ANSWERS_FORGOTTEN_AT_START(
             WorkloadKind.ONCE,
             FaultGroup.KILL,
@@ -103,12 +106,12 @@ enum SeededBug {
                     "keyspace/SessionTable",
                     "table.store(table.decodeSession(Rows.number(rows.key()), row));",
                     "row.number();")),
-    /** A member that starts has forgotten all leases. */
+    /** A restarted member loses all leases. */
     LEASES_FORGOTTEN_AT_START(
             WorkloadKind.LEASE,
             FaultGroup.KILL,
             raft("keyspace/LeaseTable", "table.leases.put(lease.id(), lease);", "lease.id();")),
-    /** Leases live for half of their time after each keepalive. */
+    /** A keepalive extends a lease by only half of its TTL. */
     SHORT_LEASE(
             WorkloadKind.LEASE,
             FaultGroup.NONE,
@@ -117,7 +120,7 @@ enum SeededBug {
                     "nanos + MILLISECONDS.toNanos(state.ttlMs()));\n        renewedNanos",
                     "nanos + MILLISECONDS.toNanos(state.ttlMs()) / 2);\n        renewedNanos"),
             raft("keyspace/LeaseCommands", "&& batch.leaseTimeMs() >= lease.deadlineMs()", "")),
-    /** Who waited for a lock is told of its grant although its lease has ended (etcd 11456). */
+    /** A waiter is granted a lock although its lease has expired (etcd 11456). */
     LOCK_FOR_A_DEAD_LEASE(
             WorkloadKind.LOCK,
             FaultGroup.NONE,
@@ -129,7 +132,7 @@ enum SeededBug {
                     "service/locks/LockCall",
                     "if (now.owner == null || now.owner.createRevision() != standing.token) {\n                        fail(lost(\"its lease expired or was revoked, or it was removed from the queue\"));",
                     "if (now.owner == null || now.owner.createRevision() != standing.token) {\n                        grant(now.revision);")),
-    /** The token that a write must show is not looked at. */
+    /** The fencing token of a write is not checked. */
     UNGUARDED_WRITE(
             WorkloadKind.LOCK,
             FaultGroup.NONE,
@@ -137,13 +140,13 @@ enum SeededBug {
                     "keyspace/LockGuards",
                     "if (holding(records, namespace, guard.getName(), guard.getToken()) == null) {",
                     "if (guard.getToken() < 0) {")),
-    /** One permit too many. */
+    /** A semaphore grants one permit too many. */
     ONE_PERMIT_TOO_MANY(
             WorkloadKind.SEMAPHORE,
             FaultGroup.NONE,
             server("service/locks/Queue", "holders < next.queue().permits();", "holders <= next.queue().permits();"),
             raft("keyspace/LockGuards", "rank < permits && cursor.next()", "rank <= permits && cursor.next()")),
-    /** The revision goes back by one at each start. */
+    /** The revision goes back by one at each restart. */
     REVISION_REUSED_AFTER_RESTART(
             WorkloadKind.REGISTER,
             FaultGroup.KILL,
@@ -153,7 +156,7 @@ enum SeededBug {
                     "MetaState stored = meta == null ? MetaState.EMPTY : MetaState.decode(meta);\n"
                             + "        this.published = new MetaState(stored.applied(), Math.max(0, stored.revision() - 1),"
                             + " stored.compactRevision(), stored.wallTimeMs(), stored.leaseTimeMs(), stored.hash());")),
-    /** The answers of changes that went together are mixed up. */
+    /** The results of the commands in a batch are mixed up. */
     ANSWERS_SWAPPED(
             WorkloadKind.REGISTER,
             FaultGroup.NONE,
@@ -162,7 +165,7 @@ enum SeededBug {
                     "sessions.endBatch(leaseTimeMs, image);\n        return results;",
                     "sessions.endBatch(leaseTimeMs, image);\n        java.util.Collections.reverse(results);\n"
                             + "        return results;")),
-    /** A transaction does only the first of its operations. */
+    /** A transaction stops after its first put. */
     HALF_TRANSACTION(
             WorkloadKind.BANK,
             FaultGroup.NONE,
@@ -170,7 +173,10 @@ enum SeededBug {
                     "keyspace/TxnEvaluator",
                     "result.addResults(evaluate(op));",
                     "result.addResults(evaluate(op));\n            if (op.hasPut()) {\n                break;\n            }")),
-    /** Rights are looked at when a call comes in, and not when its change is applied (etcd CVE-2026-33413 and others). */
+    /**
+     * Permissions are checked when a request arrives, but not when its write is applied (etcd CVE-2026-33413 and
+     * others).
+     */
     RIGHTS_BEFORE_THE_LOG(
             30,
             WorkloadKind.ACCESS,
@@ -179,7 +185,7 @@ enum SeededBug {
                     "keyspace/AccessCheck",
                     "if (featureLevel < FeatureLevel.ACCESS ||",
                     "if (command.getCredential() != 1 ||")),
-    /** That a key is unchanged is not looked at. */
+    /** A transaction's comparison of the modification revision always succeeds. */
     LOST_UPDATE(
             WorkloadKind.APPEND,
             FaultGroup.NONE,
@@ -187,7 +193,7 @@ enum SeededBug {
                     "keyspace/CompareEvaluator",
                     "holds(compare.getOperator(), keyRecord == null ? 0 : keyRecord.modRevision(), compare.getModRevision());",
                     "true;")),
-    /** The past is read as the present. */
+    /** A read at a past revision returns the current data. */
     PAST_IS_PRESENT(
             WorkloadKind.BANK,
             FaultGroup.NONE,
@@ -195,7 +201,7 @@ enum SeededBug {
                     "keyspace/StoredView",
                     "? new RewoundRecords(reader, counting(new CurrentRecords(reader)), revision, meta.revision())",
                     "? new CurrentRecords(reader)")),
-    /** One message in fifty to subscribers of configuration gets lost. */
+    /** One in fifty messages to configuration subscribers is lost. */
     VERSION_LEFT_OUT(
             WorkloadKind.CONFIG,
             FaultGroup.NONE,
@@ -209,7 +215,7 @@ enum SeededBug {
     private final WorkloadKind workload;
     private final FaultGroup faults;
 
-    @SuppressWarnings("ImmutableEnumChecker") // never changed
+    @SuppressWarnings("ImmutableEnumChecker") // immutable
     private final List<Edit> edits;
 
     SeededBug(WorkloadKind workload, FaultGroup faults, Edit... edits) {
@@ -236,7 +242,7 @@ enum SeededBug {
         return lyingSyncs;
     }
 
-    /** A run that is shorter cannot be expected to find it. */
+    /** The minimum duration of a run that can be expected to detect the bug. */
     int leastSeconds() {
         return leastSeconds;
     }

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Puts one defect after the other into a cluster, and shows that the run finds it. */
+/** Seeds one bug at a time into the product, and checks that a run or a model detects it. */
 public final class SeededBugs {
     private static final int NODES = 3;
 
@@ -27,12 +27,12 @@ public final class SeededBugs {
     private final int attempts;
 
     /**
-     * Such a test.
+     * Creates the test.
      *
-     * @param out for progress
-     * @param namespaces whether nodes may be put in network namespaces
-     * @param seconds how long each run is
-     * @param attempts how many runs, each with another seed, a defect may need
+     * @param out receives progress messages
+     * @param namespaces whether to put nodes in network namespaces where the machine allows it
+     * @param seconds the duration of each run
+     * @param attempts the maximum number of runs per bug, each with a different seed
      */
     public SeededBugs(PrintStream out, boolean namespaces, int seconds, int attempts) {
         this.out = out;
@@ -42,12 +42,12 @@ public final class SeededBugs {
     }
 
     /**
-     * What became of a defect.
+     * The result for one seeded bug.
      *
-     * @param name which
-     * @param caught whether a run found it
-     * @param runs how many runs that took
-     * @param how what was found, in words
+     * @param name the name of the bug
+     * @param caught whether a run detected it
+     * @param runs the number of runs that were used
+     * @param how a description of the detected violation
      */
     public record Catch(String name, boolean caught, int runs, String how) {
         @Override
@@ -61,7 +61,7 @@ public final class SeededBugs {
         }
     }
 
-    /** Tries all whose name matches and whose faults can be done here. */
+    /** Tests every bug whose name matches and whose faults this machine supports. */
     public List<Catch> run(Pattern only, long seed, Path folder) {
         List<Catch> catches = new ArrayList<>();
         for (SeededBug bug : SeededBug.values()) {
@@ -70,7 +70,7 @@ public final class SeededBugs {
                 continue;
             }
             if (!bug.faults().obstacle().isEmpty()) {
-                out.println(name + " is left out: " + bug.faults().obstacle());
+                out.println(name + " is skipped: " + bug.faults().obstacle());
                 continue;
             }
             Catch found = hunt(bug, name, seed, folder.resolve(name));
@@ -86,7 +86,7 @@ public final class SeededBugs {
             }
         }
         if (catches.isEmpty()) {
-            throw new IllegalArgumentException("--only " + only + " (expected: a pattern that one of these matches: "
+            throw new IllegalArgumentException("--only " + only + " (expected: a pattern that matches one of: "
                     + Stream.concat(Arrays.stream(SeededBug.values()), Arrays.stream(FaceBug.values()))
                             .map(SeededBugs::name)
                             .collect(Collectors.joining(", "))

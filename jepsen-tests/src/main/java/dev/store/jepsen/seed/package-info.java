@@ -1,4 +1,4 @@
-/** Defects put into a node on purpose, each of which must be found. */
+/** Tests of the tests: bugs that are deliberately seeded into the product, and must be detected. */
 @NullMarked
 package dev.store.jepsen.seed;
 

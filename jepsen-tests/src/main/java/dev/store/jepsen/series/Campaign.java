@@ -3,11 +3,11 @@ package dev.store.jepsen.series;
 import dev.store.jepsen.report.RunRecord;
 
 /**
- * Rounds on fresh clusters until enough faults have bitten in them. Rounds, because a history of hundreds of faults would
- * be too long for its checkers, and each fresh cluster starts from an order of its own.
+ * Repeats one workload and fault group on fresh clusters until enough faults have taken effect. It uses many rounds
+ * because a history with hundreds of faults would be too long to check, and because each round has its own fault order.
  */
 public final class Campaign {
-    /** So many rounds in a row in which nothing bit mean that no more will. */
+    /** The campaign gives up after this many consecutive rounds in which no fault took effect. */
     private static final int PATIENCE = 3;
 
     private final CampaignPlan plan;
@@ -18,7 +18,7 @@ public final class Campaign {
         this.plan = plan;
     }
 
-    /** Does the rounds that are not done yet; whether enough faults have bitten. */
+    /** Runs the remaining rounds, and returns whether enough faults took effect. */
     public boolean run(Series series) {
         for (int round = 0; bites < plan.bites() && fruitless < PATIENCE; round++) {
             RunRecord run = series.take(plan.cell(round));
@@ -29,7 +29,7 @@ public final class Campaign {
         return bites >= plan.bites();
     }
 
-    /** How many faults have bitten in rounds that show something. */
+    /** The number of faults that took effect in conclusive rounds. */
     public long bites() {
         return bites;
     }

@@ -8,17 +8,17 @@ import dev.store.jepsen.run.WorkloadKind;
 import java.nio.file.Path;
 
 /**
- * What a campaign does, as it was decided at its start: {@code campaign.json} in its folder.
+ * The parameters of a campaign, saved as {@code campaign.json} at its start so that it can be resumed.
  *
- * @param workload its traffic
- * @param faults what is done to its clusters
- * @param bites how many faults have to bite in all
- * @param seconds how long each round is
- * @param nodes of each cluster
- * @param seed of the first round; each further one has the next
- * @param loopback whether nodes must not be in network namespaces
- * @param size what there is before each round
- * @param tls whether everybody speaks TLS
+ * @param workload the workload
+ * @param faults the faults to inject
+ * @param bites the total number of faults that must take effect
+ * @param seconds the duration of each round
+ * @param nodes the cluster size
+ * @param seed the seed of the first round; each later round adds 1
+ * @param loopback whether to avoid network namespaces
+ * @param size the initial data and additional clients of each round
+ * @param tls whether nodes and clients use TLS
  */
 public record CampaignPlan(
         WorkloadKind workload,
@@ -30,20 +30,20 @@ public record CampaignPlan(
         boolean loopback,
         Size size,
         boolean tls) {
-    /** Its name in the folder. */
+    /** The file name in the campaign's directory. */
     public static final String FILE = "campaign.json";
 
-    /** The plan of a campaign that was stopped; throws IllegalArgumentException if that is none. */
+    /** Loads the plan of an interrupted campaign. Throws IllegalArgumentException if the directory has none. */
     public static CampaignPlan of(Path folder) {
         return Plans.read(folder.resolve(FILE), CampaignPlan.class);
     }
 
-    /** Writes it down. */
+    /** Saves the plan in a directory. */
     public void keep(Path folder) {
         JsonFile.write(folder.resolve(FILE), this);
     }
 
-    /** A round, counted from 0. */
+    /** The parameters of a round, counted from 0. */
     Cell cell(int round) {
         return new Cell(workload, faults, seconds, nodes, seed + round, size, tls);
     }

@@ -5,16 +5,16 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 
-/** All runs of a plan, as many as there is time for. */
+/** Executes the runs of a test matrix, as many as fit into the available time. */
 public final class Matrix {
     private final List<List<Cell>> groups;
     private final PrintStream out;
 
     /**
-     * A matrix.
+     * Creates a matrix.
      *
-     * @param groups each of cells that share a cluster
-     * @param out for progress
+     * @param groups groups of cells that share a cluster
+     * @param out receives progress messages
      */
     public Matrix(List<List<Cell>> groups, PrintStream out) {
         this.groups = List.copyOf(groups);
@@ -22,10 +22,10 @@ public final class Matrix {
     }
 
     /**
-     * Takes what there is and does what is missing.
+     * Reuses existing results and executes the missing runs.
      *
-     * @param limit after it no further run begins
-     * @return how many are left
+     * @param limit no new run starts after this time
+     * @return the number of runs that remain
      */
     public int run(Series series, Duration limit) {
         long start = System.nanoTime();

@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What a matrix does, as it was decided at its start: {@code matrix.json} in its folder.
+ * The parameters of a test matrix, saved as {@code matrix.json} at its start so that it can be resumed.
  *
- * @param tier word of its tier
- * @param only the pattern of its cells
- * @param seconds how long each cell is
- * @param nodes of each cluster
- * @param seed of the first cells
- * @param loopback whether nodes must not be in network namespaces
- * @param cells all of them, in order
- * @param together whether cells of the same fault and seed share a cluster
+ * @param tier the name of the tier
+ * @param only the pattern that selects cells
+ * @param seconds the duration of each cell
+ * @param nodes the cluster size
+ * @param seed the seed of the first cells
+ * @param loopback whether to avoid network namespaces
+ * @param cells all cells, in order
+ * @param together whether cells with the same fault group and seed share a cluster
  */
 public record MatrixPlan(
         String tier,
@@ -28,7 +28,7 @@ public record MatrixPlan(
         boolean loopback,
         List<Cell> cells,
         boolean together) {
-    /** Its name in the folder. */
+    /** The file name in the matrix's directory. */
     public static final String FILE = "matrix.json";
 
     public MatrixPlan {
@@ -46,12 +46,12 @@ public record MatrixPlan(
                 .values());
     }
 
-    /** The plan of a matrix that was stopped; throws IllegalArgumentException if that is none. */
+    /** Loads the plan of an interrupted matrix. Throws IllegalArgumentException if the directory has none. */
     public static MatrixPlan of(Path folder) {
         return Plans.read(folder.resolve(FILE), MatrixPlan.class);
     }
 
-    /** Writes it down. */
+    /** Saves the plan in a directory. */
     public void keep(Path folder) {
         JsonFile.write(folder.resolve(FILE), this);
     }

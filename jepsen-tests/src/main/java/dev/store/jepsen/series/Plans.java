@@ -5,22 +5,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Plans of what was stopped. */
+/** Loads saved plans for {@code --resume}, and checks the command line against them. */
 public final class Plans {
     private Plans() {}
 
     static <T> T read(Path file, Class<T> type) {
         if (!Files.exists(file)) {
-            throw new IllegalArgumentException("--resume: no " + file + " (expected: a folder that holds one)");
+            throw new IllegalArgumentException("--resume: no " + file + " (expected: the output directory of an interrupted matrix or campaign)");
         }
         return JsonFile.read(file, type);
     }
 
-    /** Refuses an option that says otherwise than the plan: half of the runs would be something else. */
+    /**
+     * Rejects an option that differs from the saved plan, because the remaining runs would not match the earlier ones.
+     */
     public static void same(String option, @Nullable Object given, Object planned) {
         if (given != null && !given.equals(planned)) {
             throw new IllegalArgumentException(
-                    option + ": " + given + " (expected: none, or " + planned + " as in what is resumed)");
+                    option + ": " + given + " (expected: none, or " + planned + " as in the saved plan)");
         }
     }
 }

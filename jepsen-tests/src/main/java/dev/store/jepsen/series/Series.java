@@ -20,8 +20,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Runs that share a folder, a page and a summary. Who stops it half way has both for the first half; a second series of the
- * same cells in the folder does only what is missing.
+ * A resumable sequence of runs that share a directory, an HTML report and a summary. The report and the summary are
+ * updated after each run. A later series in the same directory executes only the missing runs.
  */
 public final class Series {
     private static final String INVALID = ".invalid-";
@@ -34,17 +34,17 @@ public final class Series {
     private final PrintStream out;
     private final List<Page.Section> sections = new ArrayList<>();
 
-    /** Does runs on one cluster and keeps each in a folder. */
+    /** Executes runs on one cluster, and saves each in its own directory. */
     public interface Runs {
         List<RunRecord> run(List<Cell> cells, Function<Cell, Path> places);
     }
 
     /**
-     * A series.
+     * Creates a series.
      *
-     * @param folder of all runs
-     * @param counts whether a run that the folder has still says something of the present build
-     * @param out for progress
+     * @param folder the parent directory of all runs
+     * @param counts whether a saved run still applies to the current build
+     * @param out receives progress messages
      */
     public Series(Path folder, Runs runs, Predicate<RunRecord> counts, PrintStream out) {
         this.folder = folder;
@@ -53,21 +53,23 @@ public final class Series {
         this.out = out;
     }
 
-    /** Whether the folder has a run of this cell that stays. */
+    /** Whether the directory has a reusable result for this cell. */
     public boolean has(Cell cell) {
         return found(cell).filter(this::stays).isPresent();
     }
 
     /**
-     * Takes what the folder has of a cell, or does it. A violation stays one: it is never run away, but by another build if
-     * that is asked for. What does not stay gets another name.
+     * Reuses the saved result of a cell, or executes it. A violation is never overwritten by a rerun, unless the user
+     * asks to repeat the runs of an earlier build. The directory of a result that is not reused is renamed.
      */
     public RunRecord take(Cell cell) {
         take(List.of(cell));
         return sections.get(sections.size() - 1).run();
     }
 
-    /** The same for cells that can share a cluster. What showed nothing before gets one for itself. */
+    /**
+     * Like {@link #take(Cell)}, for cells that can share a cluster. A cell that was inconclusive gets its own cluster.
+     */
     public void take(List<Cell> cells) {
         List<Cell> together = new ArrayList<>();
         List<Cell> alone = new ArrayList<>();
@@ -75,7 +77,7 @@ public final class Series {
             Path place = place(cell);
             Optional<RunRecord> found = found(cell);
             if (found.isPresent() && stays(found.get())) {
-                out.println("kept " + cell + ": " + found.get().status());
+                out.println("reusing " + cell + ": " + found.get().status());
                 sections.add(Page.Section.of(found.get(), place));
                 continue;
             }
@@ -107,7 +109,7 @@ public final class Series {
         return folder.resolve(cell.name());
     }
 
-    /** Ends it; returns the exit code. */
+    /** Writes the report, prints the totals and returns the exit code. */
     public int finish() {
         String page = write();
         out.println();
@@ -132,7 +134,7 @@ public final class Series {
         return run.judged() && counts.test(run);
     }
 
-    /** What an earlier series left of a cell; empty also if it was stopped before its end. */
+    /** The saved result of a cell. Empty if there is none, or if the run was interrupted. */
     private Optional<RunRecord> found(Cell cell) {
         Path file = folder.resolve(cell.name()).resolve(RunRecord.FILE);
         if (!Files.exists(file)) {
@@ -159,7 +161,7 @@ public final class Series {
         }
     }
 
-    /** How many runs were done again because they had shown nothing. */
+    /** The number of inconclusive runs that were repeated. */
     private int setAside() {
         if (!Files.exists(folder)) {
             return 0;

@@ -1,4 +1,4 @@
-/** Many runs, one after the other, that can be stopped and gone on with. */
+/** Resumable sequences of runs: test matrices and campaigns. */
 @NullMarked
 package dev.store.jepsen.series;
 

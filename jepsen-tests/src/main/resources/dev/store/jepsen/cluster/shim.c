@@ -1,6 +1,6 @@
 /*
- * Preloaded into a node: moves its wall clock, and makes its disk slow, failing or lying. Steered through a file that the
- * rig and the node map, whose fields are numbers of 8 bytes. Monotonic clocks are left alone, as they are by a real jump.
+ * A library that is preloaded into a node to shift its wall clock and to delay, fail or skip its syncs. The test harness
+ * controls it through a shared memory-mapped file of 8-byte fields. As in a real clock jump, monotonic clocks are not affected.
  *
  * It also records which writes the node has synced. A client puts a marker "durable:NUMBER;" into a value; when a sync of the
  * Raft log that covers the marker has succeeded, the byte with that number is set in the mapped file.
@@ -25,11 +25,11 @@
 
 struct control {
     volatile int64_t offset_ns;  /* added to the wall clock */
-    volatile int64_t strobe_ns;  /* if not 0, only in every other interval of this length */
-    volatile int64_t delay_ns;   /* each sync takes so much longer */
-    volatile int64_t errors;     /* so many syncs fail from now on */
-    volatile int64_t lie;        /* if not 0, syncs do nothing and say that they did */
-    volatile int64_t shifted;    /* counts, from here on */
+    volatile int64_t strobe_ns;  /* if not 0, the offset applies in every other interval of this length */
+    volatile int64_t delay_ns;   /* added to each sync */
+    volatile int64_t errors;     /* the number of syncs that will fail */
+    volatile int64_t lie;        /* if not 0, syncs report success and do nothing */
+    volatile int64_t shifted;    /* this and the following fields are counters */
     volatile int64_t delayed;
     volatile int64_t failed;
     volatile int64_t lied;
