@@ -8,11 +8,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One transaction on lists: a call {@code txn} whose value lists [:append key element] and [:r key [elements]].
+ * One list-append transaction: a {@code txn} operation whose value is a list of [:append key element] and [:r key
+ * [elements]] micro-operations.
  *
- * @param call the call
- * @param appends what it appends, by key, in order
- * @param reads what it read of a key before it appended to it; only if it was ok
+ * @param call the operation
+ * @param appends the elements that it appends to each key, in order
+ * @param reads the list that it read from each key, without its own appends; empty unless it succeeded
  */
 record AppendTxn(Call call, Map<String, List<Long>> appends, Map<String, List<Long>> reads) {
     static AppendTxn of(Call call) {
@@ -31,14 +32,14 @@ record AppendTxn(Call call, Map<String, List<Long>> appends, Map<String, List<Lo
         return new AppendTxn(call, appends, reads);
     }
 
-    /** What was there before its own appends, which a read after them must end with. */
+    /** Strips the transaction's own appends from a read. A read that follows those appends must end with them. */
     private static List<Long> withoutOwn(Object read, List<Long> own, Call call) {
         List<Long> elements = new ArrayList<>();
         SightingText.list(read).forEach(element -> elements.add(SightingText.number(element)));
         int before = elements.size() - own.size();
         if (before < 0 || !elements.subList(before, elements.size()).equals(own)) {
             throw new IllegalArgumentException(
-                    "a transaction that does not read what it appended itself, " + own + ": " + call);
+                    "a transaction did not read its own appends, " + own + ": " + call);
         }
         return List.copyOf(elements.subList(0, before));
     }

@@ -8,19 +8,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Whether money is neither made nor lost: calls {@code bank-read} and {@code bank-read-at}, whose answers are the balances
- * of all accounts and whose fact {@code at} is the revision that was read, and {@code compact} with the revision below
- * which history may be forgotten. All reads of one revision must agree, whenever and wherever they were made.
+ * Checks Jepsen's bank workload: the total balance never changes, and all reads of one revision agree, whenever and on
+ * whichever node they are made.
+ *
+ * <p>{@code bank-read} and {@code bank-read-at} return the balances of all accounts, and their field {@code at} is the
+ * revision that was read. The argument of {@code compact} is the revision below which the MVCC history may be
+ * discarded.
  */
 public final class BankChecker {
     private final long total;
 
-    /** A checker for accounts that hold so much together. */
+    /** Creates a checker for accounts with this total balance. */
     public BankChecker(long total) {
         this.total = total;
     }
 
-    /** Judges the calls of one bank. */
+    /** Checks the operations of one bank. */
     public Verdict check(List<Call> calls) {
         List<String> problems = new ArrayList<>();
         Map<Long, Call> byRevision = new HashMap<>();
@@ -38,7 +41,7 @@ public final class BankChecker {
                     && call.argument() instanceof Long asked
                     && asked >= compacting
                     && noneCompacts(calls, call, asked)) {
-                problems.add("refused as compacted, though nobody had compacted so far: " + call);
+                problems.add("a read failed as compacted, although its revision had not been compacted: " + call);
             }
         }
         return Verdict.of("bank", problems);
@@ -49,15 +52,15 @@ public final class BankChecker {
         for (Object balance : SightingText.list(read.answer())) {
             sum += SightingText.number(balance);
             if (SightingText.number(balance) < 0) {
-                problems.add("a balance below zero: " + read);
+                problems.add("a negative balance: " + read);
             }
         }
         if (sum != total) {
-            problems.add("balances that make " + sum + " (expected: " + total + "): " + read);
+            problems.add("the balances sum to " + sum + " (expected: " + total + "): " + read);
         }
         Call other = byRevision.putIfAbsent(read.number("at"), read);
         if (other != null && !String.valueOf(other.answer()).equals(String.valueOf(read.answer()))) {
-            problems.add("two reads of one revision that differ: " + other + " and " + read);
+            problems.add("two reads of the same revision differ: " + other + " and " + read);
         }
     }
 

@@ -3,11 +3,11 @@ package dev.store.jepsen.check;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change of one key, as the cluster itself tells it.
+ * One change to a key, as a watch event reports it.
  *
- * @param revision revision of the change
+ * @param revision the revision of the change
  * @param key the key
- * @param value its new value, or null if it was deleted
+ * @param value the new value, or null for a deletion
  */
 public record Change(long revision, String key, @Nullable String value) {
     @Override

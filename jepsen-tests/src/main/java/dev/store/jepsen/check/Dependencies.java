@@ -11,17 +11,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Who must come before whom, and why: a graph whose cycles are anomalies. Nodes are numbers from 0. */
+/** The dependency graph of transactions, whose cycles are isolation anomalies. Nodes are numbered from 0. */
 final class Dependencies {
-    /** Why one comes before the other. */
+    /** The type of an edge from transaction A to transaction B. */
     enum Kind {
-        /** It wrote the version that the other overwrote. */
+        /** Write-write dependency: B overwrote the version that A wrote. */
         WW,
-        /** The other read what it wrote. */
+        /** Write-read dependency: B read what A wrote. */
         WR,
-        /** It read the version that the other overwrote. */
+        /** Read-write anti-dependency: B overwrote the version that A read. */
         RW,
-        /** It was complete before the other began. */
+        /** Real-time order: A completed before B began. */
         RT
     }
 
@@ -41,13 +41,15 @@ final class Dependencies {
         }
     }
 
-    /** Why one comes before the other. */
+    /** The types of the edges from one node to another. */
     Set<Kind> between(int from, int to) {
         EnumSet<Kind> kinds = edges.get(from).get(to);
         return kinds == null ? Set.of() : kinds;
     }
 
-    /** A shortest cycle through some node of a component that has one, by edges of these kinds only. */
+    /**
+     * Finds a short cycle that uses only edges of these types, in the first strongly connected component that has one.
+     */
     Optional<List<Integer>> cycle(Set<Kind> kinds) {
         for (List<Integer> component : new Components(kinds).find()) {
             if (component.size() > 1) {
@@ -101,7 +103,10 @@ final class Dependencies {
         return next;
     }
 
-    /** Strongly connected components after Tarjan (SIAM J. Comput. 1972), with a stack of its own: histories are long. */
+    /**
+     * Tarjan's algorithm for strongly connected components (SIAM J. Comput. 1972). It uses an explicit stack because
+     * histories are too long for recursion.
+     */
     private final class Components {
         private final Set<Kind> kinds;
         private final int[] index = new int[edges.size()];
@@ -115,7 +120,7 @@ final class Dependencies {
             this.kinds = kinds;
         }
 
-        /** A node that is being visited, and the edge that is next. */
+        /** A node that is being visited, and the position of its next edge. */
         private static final class Frame {
             final int node;
             final List<Integer> next;

@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Whether observers of an election see leaders in one order: calls {@code observation}, whose answer lists [token, owner]
- * as they came. Tokens never fall, and one token belongs to one owner, for all observers.
+ * Checks that all observers of an election see the leaders in the same order.
+ *
+ * <p>Each {@code observation} operation returns the [token, owner] pairs in the order in which they arrived. Tokens
+ * must never decrease, and each token must have the same owner for all observers.
  */
 public final class ElectionChecker {
-    /** Judges all observations of a history. */
+    /** Checks all observations in a history. */
     public Verdict check(List<Call> calls) {
         List<String> problems = new ArrayList<>();
         Map<String, String> owners = new HashMap<>();
@@ -25,11 +27,11 @@ public final class ElectionChecker {
                 long token = SightingText.number(parts.get(0));
                 String owner = String.valueOf(parts.get(1));
                 if (token < last) {
-                    problems.add(call.key() + ": the leader of token " + token + " was seen after that of " + last);
+                    problems.add(call.key() + ": the leader with token " + token + " was observed after the one with token " + last);
                 }
                 String other = owners.putIfAbsent(call.key() + "/" + token, owner);
                 if (other != null && !other.equals(owner)) {
-                    problems.add(call.key() + ": token " + token + " is both " + other + "'s and " + owner + "'s");
+                    problems.add(call.key() + ": token " + token + " belongs to both " + other + " and " + owner);
                 }
                 last = Math.max(last, token);
             }

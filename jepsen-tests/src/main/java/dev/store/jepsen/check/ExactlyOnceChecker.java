@@ -10,13 +10,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Whether operations that were sent several times under one name took effect once and always answered the same.
+ * Checks idempotency: a write that is sent several times with one operation id takes effect once, and always gets the
+ * same response.
  *
- * <p>Attempts are calls {@code once} with a key and a value that no other operation writes; all attempts of one operation
- * carry the same key and value. The fact {@code revision} is that of the answer.
+ * <p>Each attempt is a {@code once} operation. All attempts of a write have the same key and value, which no other
+ * write uses. The field {@code revision} is the revision in the response.
  */
 public final class ExactlyOnceChecker {
-    /** Judges attempts against the timeline. */
+    /** Checks the attempts against the timeline. */
     public Verdict check(List<Call> attempts, Timeline timeline) {
         Map<String, List<Call>> operations = new LinkedHashMap<>();
         for (Call attempt : attempts) {
@@ -49,13 +50,13 @@ public final class ExactlyOnceChecker {
             problems.add(name + " took effect " + effects.size() + " times, at revisions " + effects);
         }
         if (answers.size() > 1) {
-            problems.add(name + " was answered differently: revisions " + answers);
+            problems.add(name + " got different responses: revisions " + answers);
         }
         if (!answers.isEmpty() && !effects.containsAll(answers)) {
             problems.add(name + " was acknowledged at revision " + answers + " but took effect at " + effects);
         }
         if (allRefused && !effects.isEmpty()) {
-            problems.add(name + " was refused every time but took effect at " + effects);
+            problems.add(name + " was rejected every time but took effect at " + effects);
         }
     }
 }

@@ -8,16 +8,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Whether what a lock protects is safe when writers show their fencing tokens.
+ * Checks that fencing tokens keep the resources under a lock safe.
  *
- * <p>A counter in the store is read and put back plus one under a lock: calls {@code guarded} with the argument [token,
- * count] and the counter as key, whose values are {@code token:count} and hence unique. A resource outside of the store
- * does the same by itself: calls {@code resource} with the argument [token, count], ok if it took the write, in the order
- * of their completion. The fact {@code mark} of a {@code lock}, of its invocation or its answer, is a key that hung on the lease of the
- * lock before it was granted, and so is deleted when the lease ends.
+ * <p>Lock holders increment a counter in Store with a read and a write. The write is a {@code guarded} operation with
+ * the counter as its key and the argument [token, count]. It stores {@code token:count}, so all values are unique.
+ *
+ * <p>Holders also increment an external resource that checks tokens itself. That write is a {@code resource} operation
+ * with the argument [token, count]. It succeeds if the resource accepted it, and such writes are ordered by completion.
+ *
+ * <p>The field {@code mark} of a {@code lock} invocation or completion names a key that was attached to the lock's
+ * lease before the grant. The deletion of that key shows when the lease expired or was revoked.
  */
 public final class FencingChecker {
-    /** Judges guarded writes against the timeline of the counters. */
+    /** Checks the guarded writes against the timeline of the counters. */
     public Verdict check(List<Call> calls, Timeline timeline) {
         List<String> problems = new ArrayList<>();
         inTheStore(calls, timeline, problems);
@@ -40,13 +43,13 @@ public final class FencingChecker {
             found.put(name, change);
             Call writer = writers.get(name);
             if (writer == null) {
-                problems.add("a change that nobody asked for: " + change);
+                problems.add("a change that no client requested: " + change);
             } else if (writer.outcome() == OpType.FAIL) {
-                problems.add("a guarded write that was refused and took effect, " + change + ": " + writer);
+                problems.add("a guarded write was rejected but took effect, " + change + ": " + writer);
             }
             Change before = last.put(change.key(), change);
             if (before != null && token(value) < token(String.valueOf(before.value()))) {
-                problems.add("a write under an older token: " + change + " after " + before);
+                problems.add("a write with an older token: " + change + " after " + before);
             }
             long expected = before == null ? 1 : count(String.valueOf(before.value())) + 1;
             if (count(value) != expected) {
@@ -56,7 +59,7 @@ public final class FencingChecker {
         writers.forEach((name, call) -> {
             Change change = found.get(name);
             if (call.outcome() == OpType.OK && (change == null || change.revision() != call.number("revision"))) {
-                problems.add("an acknowledged guarded write that is lost: " + call);
+                problems.add("an acknowledged guarded write was lost: " + call);
             }
         });
     }
@@ -69,12 +72,12 @@ public final class FencingChecker {
                 .forEach(call -> {
                     Call before = last.put(call.key(), call);
                     if (before != null && argument(call, 1) != argument(before, 1) + 1) {
-                        problems.add("a lost update outside of the store: " + before + " and " + call);
+                        problems.add("a lost update of the external resource: " + before + " and " + call);
                     }
                 });
     }
 
-    /** A grant is never answered for a lease that had ended by then (etcd issue 11456). */
+    /** Checks that no lock was granted to a lease that had already expired or been revoked (etcd issue 11456). */
     private static void deadLeases(List<Call> calls, Timeline timeline, List<String> problems) {
         Map<String, Long> ended = new HashMap<>();
         for (Change change : timeline.changes()) {
@@ -87,7 +90,7 @@ public final class FencingChecker {
             if (call.f().equals("lock") && call.outcome() == OpType.OK && mark != null) {
                 Long end = ended.get(mark.toString());
                 if (end != null && end <= call.number("revision")) {
-                    problems.add("granted although its lease had ended at revision " + end + ": " + call);
+                    problems.add("a lock was granted although its lease had expired or been revoked at revision " + end + ": " + call);
                 }
             }
         }

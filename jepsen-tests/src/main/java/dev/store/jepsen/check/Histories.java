@@ -10,16 +10,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What a history holds of a run, as it was kept: all checks are of the history alone, so that an old one can be judged
- * again by a better checker.
+ * Extracts the checkers' inputs from a history, and runs the register and watch checkers. All checks use only the
+ * history, so an improved checker can be run on a saved one.
  */
 public final class Histories {
-    /** Calls on single keys. */
+    /** The operations on single keys. */
     private static final String[] KEYED = {"read", "local-read", "write", "cas", "delete"};
 
     private Histories() {}
 
-    /** The changes that a call {@code timeline} holds. */
+    /** The timeline that the history's {@code timeline} operation contains. */
     public static Timeline timeline(History history) {
         List<Call> found = history.calls("timeline");
         if (found.isEmpty()) {
@@ -28,12 +28,12 @@ public final class Histories {
         return new Timeline(SightingText.readChanges(found.get(0).answer()));
     }
 
-    /** Linearizability and revision order of calls on single keys. */
+    /** Checks the linearizability and revision order of the operations on single keys. */
     public static List<Verdict> registers(History history, Duration limit) {
         return registers(history, timeline(history), limit);
     }
 
-    /** The same, with a timeline that the history need not hold. */
+    /** Like {@link #registers(History, Duration)}, with a timeline from outside the history. */
     public static List<Verdict> registers(History history, Timeline timeline, Duration limit) {
         List<Call> calls = history.calls(KEYED);
         return List.of(
@@ -41,7 +41,10 @@ public final class Histories {
                 new LinearizabilityChecker(limit).check(resolved(calls, timeline)));
     }
 
-    /** The guarantees of watch, for each call {@code watched}: key is the prefix, fact {@code until} how far it must have seen. */
+    /**
+     * Checks the watch guarantees for each {@code watched} operation. Its key is the watched prefix, and its field
+     * {@code until} is the revision that the watcher must have reached.
+     */
     public static List<Verdict> watchers(History history) {
         Timeline timeline = timeline(history);
         List<Verdict> verdicts = new ArrayList<>();
@@ -59,8 +62,8 @@ public final class Histories {
     }
 
     /**
-     * What linearizability is checked on: without local reads, and without those writes of unknown outcome whose values
-     * never appeared, which would only blow the search up.
+     * Selects the operations for the linearizability check. It omits serializable reads, and also writes with an
+     * unknown outcome whose values never appeared, which would only enlarge the search.
      */
     private static List<Call> resolved(List<Call> calls, Timeline timeline) {
         Set<String> appeared = timeline.changes().stream()

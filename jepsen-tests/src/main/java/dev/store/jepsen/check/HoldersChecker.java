@@ -12,28 +12,30 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Whether no more hold a lock at a time than may, and whether fencing tokens rise.
+ * Checks mutual exclusion: a lock or semaphore never has too many holders, and its fencing tokens increase.
  *
- * <p>Calls: {@code lock} with the lock as key, ok with the fact {@code token}; {@code unlock} with the lock as key and the
- * token as argument; {@code lost-lock} likewise, when the holder was told that it may be lost, or died. Facts of the
- * invocation of a lock whose lease nobody renews: {@code lease-sent}, when the grant of that was sent, in nanoseconds of the
- * history, and {@code ttl} in ms. A holder holds for certain from the answer until it gives the lock back or its lease may
- * end, whichever is first; more need not be true, and less would be a broken promise.
+ * <p>All operations have the lock as their key. A successful {@code lock} has the field {@code token}. The token is the
+ * argument of {@code unlock}, and of {@code lost-lock}, which records that the holder died or was notified of a
+ * possible loss. If the lease is not renewed, the {@code lock} invocation also has {@code lease-sent} (when the lease
+ * was requested, in nanoseconds of the history) and {@code ttl} (in ms).
+ *
+ * <p>A client counts as a holder from the grant until it unlocks or its lease can first expire. Store guarantees that
+ * interval and no more.
  */
 public final class HoldersChecker {
-    /** So much later than the end of the lease may a holder on a busy machine write down that it was told. */
+    /** How long after the expiry of its lease a holder on a busy machine may record the loss. */
     private static final long TOLD_LATE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final int permits;
 
-    /** A checker for locks that so many may hold at a time. */
+    /** Creates a checker for locks with this maximum number of concurrent holders. */
     public HoldersChecker(int permits) {
         this.permits = permits;
     }
 
     private record Hold(long fromNanos, long untilNanos, Call lock) {}
 
-    /** Judges all locks of a history. */
+    /** Checks all locks in a history. */
     public Verdict check(List<Call> calls) {
         Map<String, List<Call>> byLock = new TreeMap<>();
         for (Call call : calls) {
@@ -74,7 +76,7 @@ public final class HoldersChecker {
         return holds;
     }
 
-    /** When the lease of a lock may end by itself; never if it is renewed. */
+    /** The earliest time at which a lock's lease may expire, or {@code Long.MAX_VALUE} if it is renewed. */
     private static long leaseEnd(Call lock) {
         return lock.begin().extra().containsKey("ttl")
                 ? fact(lock, "lease-sent") + TimeUnit.MILLISECONDS.toNanos(fact(lock, "ttl"))
@@ -95,7 +97,7 @@ public final class HoldersChecker {
         }
     }
 
-    /** A lock asked for after another was granted has a greater token; no two have the same one. */
+    /** Checks that tokens are unique, and that a lock requested after another was granted has a greater token. */
     private static void tokens(List<Call> events, List<String> problems) {
         Map<Long, Call> owners = new HashMap<>();
         List<Call> granted = events.stream()
@@ -122,7 +124,7 @@ public final class HoldersChecker {
             }
             if (greatest != null && greatest.number("token") > call.number("token")) {
                 problems.add(
-                        "a token below one that was granted before it was asked for: " + greatest + " and " + call);
+                        "a token is lower than one that was granted before it was requested: " + greatest + " and " + call);
             }
         }
     }

@@ -10,28 +10,30 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Whether leases lived at least as long as was acknowledged, and ended in the end.
+ * Checks that leases never expire early, and that they expire eventually.
  *
- * <p>Calls: {@code lease-grant} and {@code lease-keepalive} with the lease as key and, when ok, the time to live in ms as
- * answer (0: there is no such lease); {@code lease-revoke}; {@code lease-gone}, ok at the moment at which somebody saw
- * that the lease had ended. Times are those of the one process that recorded the history, so they can be compared: the
- * member counts from a moment after the request was sent, so nothing may end before sending + time to live.
+ * <p>All operations have the lease as their key. {@code lease-grant} and {@code lease-keepalive} return the TTL in ms,
+ * or 0 if the lease does not exist. {@code lease-revoke} revokes the lease. {@code lease-gone} completes when a client
+ * observes that the lease no longer exists.
+ *
+ * <p>All times come from the one process that recorded the history, so they are comparable. A member starts the TTL
+ * after the request was sent, so a lease must not expire before the send time plus the TTL.
  */
 public final class LeaseChecker {
-    /** Shorter silences of the cluster do not count. */
+    /** Outages of the cluster up to this length do not excuse a late expiry. */
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Duration lateness;
 
     /**
-     * A checker that lets a lease end so much after it was due: the time to live counts again after a change of leader. While the
-     * cluster answers nobody, nothing ends.
+     * Creates a checker that lets a lease expire this much later than it is due, because the TTL restarts after a
+     * leader change. Outages of the cluster extend the allowance, since no lease expires during them.
      */
     public LeaseChecker(Duration lateness) {
         this.lateness = lateness;
     }
 
-    /** Judges the lease calls of a history. */
+    /** Checks the lease operations in a history. */
     public Verdict check(List<Call> calls) {
         Map<String, List<Call>> leases = new LinkedHashMap<>();
         for (Call call : calls) {
@@ -64,14 +66,14 @@ public final class LeaseChecker {
             }
         }
         if (notBefore == Long.MIN_VALUE) {
-            return; // Nobody was ever told that there is such a lease.
+            return; // No client ever got an acknowledgement for this lease.
         }
         Call gone = events.stream()
                 .filter(call -> call.f().equals("lease-gone") && call.outcome() == OpType.OK)
                 .findFirst()
                 .orElse(null);
         if (gone == null || gone.end() == null) {
-            problems.add("lease " + lease + " was never seen to end");
+            problems.add("lease " + lease + " was never seen to expire");
             return;
         }
         long seen = gone.end().time();
@@ -80,20 +82,20 @@ public final class LeaseChecker {
                         && call.outcome() != OpType.FAIL
                         && call.begin().index() < gone.end().index());
         if (!revoked && seen < notBefore) {
-            problems.add("lease " + lease + " ended " + ms(notBefore - seen) + " ms early: " + gone);
+            problems.add("lease " + lease + " expired " + ms(notBefore - seen) + " ms early: " + gone);
         }
         for (Call call : events) {
             if (renews(call) && call.begin().index() > gone.end().index()) {
-                problems.add("lease " + lease + " was renewed after it had ended: " + call);
+                problems.add("lease " + lease + " was renewed after it had expired: " + call);
             }
         }
         long late = seen - lastSignOfLife - ttlNanos - lateness.toNanos() - silent(answers, lastSignOfLife, seen);
         if (late > 0) {
-            problems.add("lease " + lease + " ended " + ms(late) + " ms later than its time to live + " + lateness);
+            problems.add("lease " + lease + " expired " + ms(late) + " ms later than its time to live + " + lateness);
         }
     }
 
-    /** How long the cluster answered nobody between two moments. */
+    /** The total length of the outages (periods without a successful operation) between two times. */
     private static long silent(long[] answers, long from, long to) {
         long sum = 0;
         for (int i = 1; i < answers.length; i++) {
@@ -109,7 +111,7 @@ public final class LeaseChecker {
         return acknowledged(call) > 0;
     }
 
-    /** Time to live that a grant or keepalive was promised, in ms; 0 if none was. */
+    /** The TTL in ms that a grant or keepalive acknowledged, or 0 if it acknowledged none. */
     private static long acknowledged(Call call) {
         boolean renewal = call.f().equals("lease-grant") || call.f().equals("lease-keepalive");
         return renewal && call.outcome() == OpType.OK && call.answer() instanceof Long ttl ? ttl : 0;

@@ -15,26 +15,28 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether operations look as if each took effect at one moment between its invocation and its completion.
+ * Checks linearizability: each operation appears to take effect at one instant between its invocation and completion.
  *
- * <p>Wing and Gong's search (JPDC 1993) with Lowe's cache of configurations already tried (CPE 2017), key by key, since
- * linearizability is local (Herlihy and Wing, TOPLAS 1990). It does not trust revisions. The search is exponential at
- * worst, so it is limited in time; running out of it is {@link Verdict.Status#UNKNOWN}, which is not a pass. Keep to
- * about 8 processes and 1,000 operations a key.
+ * <p>The algorithm is Wing and Gong's search (JPDC 1993) with Lowe's cache of visited configurations (CPE 2017). Each
+ * key is checked separately, because linearizability is a local property (Herlihy and Wing, TOPLAS 1990). The check
+ * does not rely on revisions.
+ *
+ * <p>The search is exponential in the worst case, so it has a timeout. A timeout gives {@link Verdict.Status#UNKNOWN},
+ * which is not a pass. Keep histories to about 8 processes and 1,000 operations per key.
  */
 public final class LinearizabilityChecker {
     private static final String NAME = "linearizable";
-    /** For finding the smallest part of what is wrong. */
+    /** The time budget for shrinking a counterexample. */
     private static final Duration MOST_REDUCING = Duration.ofSeconds(10);
 
     private final Duration limit;
 
-    /** A checker that spends at most so much time on one key. */
+    /** Creates a checker with this timeout for each key. */
     public LinearizabilityChecker(Duration limit) {
         this.limit = limit;
     }
 
-    /** Judges register operations, key by key. */
+    /** Checks register operations, key by key. */
     public Verdict check(List<Call> calls) {
         Register register = new Register();
         Map<String, List<Call>> byKey = calls.stream()
@@ -52,27 +54,30 @@ public final class LinearizabilityChecker {
         return new Verdict(NAME, status, problems);
     }
 
-    /** Judges the operations on one object. */
+    /** Checks the operations on one object. */
     public <S> Verdict check(Model<S> model, List<Call> calls) {
         Search<S> search = new Search<>(model, calls, System.nanoTime() + limit.toNanos());
         return switch (search.run()) {
             case VALID -> Verdict.of(NAME, List.of());
             case INVALID -> Verdict.of(NAME, List.of(explain(model, calls)));
-            case UNKNOWN -> new Verdict(NAME, Verdict.Status.UNKNOWN, List.of("no answer within " + limit));
+            case UNKNOWN -> new Verdict(NAME, Verdict.Status.UNKNOWN, List.of("the search timed out after " + limit));
         };
     }
 
-    /** All of the smallest part is named, so that it can be drawn; how large the whole was tells how much was left out. */
+    /**
+     * Shrinks the counterexample and describes it. The message lists all its operations, so that the report can draw
+     * them.
+     */
     private <S> String explain(Model<S> model, List<Call> calls) {
         long deadline = System.nanoTime() + Math.min(limit.toNanos(), MOST_REDUCING.toNanos());
         List<Call> part = new SmallestPart<>(
                         model, some -> new Search<>(model, some, deadline).run() == Verdict.Status.INVALID)
                 .of(calls);
-        return "no order of effects explains these " + part.size() + " of " + calls.size() + " operations: "
+        return "no linearization exists for these " + part.size() + " of " + calls.size() + " operations: "
                 + part.stream().map(Call::toString).collect(Collectors.joining("; "));
     }
 
-    /** An invocation or a completion in the list that is searched; linked, so that it can be lifted out and put back. */
+    /** An invocation or completion in the search's doubly linked list, from which it can be removed and restored. */
     private static final class Event {
         final Call call;
         final int id;
@@ -144,7 +149,10 @@ public final class LinearizabilityChecker {
                     .count();
         }
 
-        /** Events by place in real time; completions of unknown outcomes are left out: such calls stay open for ever. */
+        /**
+         * Lists the events in real-time order. Operations with an unknown outcome have no completion, and stay open
+         * forever.
+         */
         private static Event list(List<Call> calls) {
             record Placed(long at, Event event) {}
             List<Placed> events = new ArrayList<>();
@@ -191,7 +199,8 @@ public final class LinearizabilityChecker {
                         event = event.after;
                     }
                 } else {
-                    // A completion whose call could not be placed before it, or the end: take the last choice back.
+                    // The search reached a completion whose operation is not linearized yet, or the end of the list.
+                    // Backtrack.
                     if (done.isEmpty()) {
                         return Verdict.Status.INVALID;
                     }

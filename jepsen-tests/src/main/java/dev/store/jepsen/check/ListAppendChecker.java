@@ -18,17 +18,19 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Whether transactions that append unique elements to lists, and read them, are strictly serializable.
+ * Checks that transactions which append unique elements to lists, and read those lists, are strictly serializable.
  *
- * <p>After Kingsbury and Alvaro, "Elle: Inferring Isolation Anomalies from Experimental Observations" (VLDB 2020): lists
- * show the order of their own writes, so dependencies between transactions follow from what was read, and a cycle of them
- * is an anomaly: G0 of writes only, G1c with reads, G-single with one anti-dependency, G2 with more. With the order of real
- * time as further edges a cycle breaks strictness only. Works on the calls {@code txn} of any length.
+ * <p>The method is from Kingsbury and Alvaro, "Elle: Inferring Isolation Anomalies from Experimental Observations"
+ * (VLDB 2020). A list reveals the order of its writes, so the reads determine the dependencies between transactions. A
+ * dependency cycle is an anomaly: G0 with only write dependencies, G1c with read dependencies, G-single with one
+ * anti-dependency, and G2 with several. A cycle that needs real-time edges violates strictness only.
+ *
+ * <p>The checker reads the {@code txn} operations, and handles histories of any length.
  */
 public final class ListAppendChecker {
     private static final String NAME = "list-append";
 
-    /** Judges the transactions of a history. */
+    /** Checks the transactions in a history. */
     public Verdict check(List<Call> calls) {
         List<AppendTxn> txns = new ArrayList<>();
         for (Call call : calls) {
@@ -50,7 +52,7 @@ public final class ListAppendChecker {
     private static final class Judgement {
         private final List<AppendTxn> txns;
         private final List<String> problems = new ArrayList<>();
-        /** Number of the transaction that appends an element. */
+        /** The index of the transaction that appends each element. */
         private final Map<Element, Integer> writers = new HashMap<>();
 
         private final Map<String, List<Long>> longest = new LinkedHashMap<>();
@@ -77,7 +79,10 @@ public final class ListAppendChecker {
             }
         }
 
-        /** What single reads tell: elements from nowhere, of aborted or half-done transactions, twice, or in another order. */
+        /**
+         * Checks each read for elements that are unknown, aborted (G1a), intermediate (G1b), duplicated or out of
+         * order.
+         */
         void reads() {
             for (AppendTxn txn : txns) {
                 txn.reads().forEach((key, read) -> {
@@ -86,7 +91,7 @@ public final class ListAppendChecker {
                         problems.add("incompatible orders of " + key + ", " + order + " and that of " + txn);
                     }
                     if (new HashSet<>(read).size() != read.size()) {
-                        problems.add("an element twice in " + key + ": " + txn);
+                        problems.add("a duplicate element in " + key + ": " + txn);
                     }
                     read.forEach(value -> origin(key, value, txn));
                     intermediate(key, read, txn);
@@ -97,7 +102,7 @@ public final class ListAppendChecker {
         private void origin(String key, long value, AppendTxn reader) {
             Integer writer = writers.get(new Element(key, value));
             if (writer == null) {
-                problems.add("element " + value + " of " + key + " that nobody appended: " + reader);
+                problems.add("element " + value + " of " + key + " was never appended: " + reader);
             } else if (txns.get(writer).call().outcome() == OpType.FAIL) {
                 problems.add(
                         "G1a, aborted read of " + value + " of " + key + ": " + reader + " saw " + txns.get(writer));
@@ -118,7 +123,7 @@ public final class ListAppendChecker {
             }
         }
 
-        /** An acknowledged append that a later read of the list does not have. */
+        /** Finds acknowledged appends that are missing from later reads. */
         void lost() {
             Map<String, Long> lastRead = new HashMap<>();
             for (AppendTxn txn : txns) {
@@ -198,12 +203,12 @@ public final class ListAppendChecker {
                 path.append(txns.get(from)).append(" -").append(why).append("-> ");
             }
             String name = anti > 1 ? "G2" : anti == 1 ? "G-single" : reads ? "G1c" : "G0";
-            return name + how + ": " + path + "the first";
+            return name + how + ": " + path + "the first transaction";
         }
 
         /**
-         * Edges from each transaction to those that began after its end, but for those that follow from others: only the
-         * transactions that ended last before a beginning matter.
+         * Adds real-time edges from each transaction to those that began after it completed. Transitively implied edges
+         * are omitted: only the transactions that completed last before a given start need an edge.
          */
         private void realTime(Dependencies graph) {
             record Point(long at, int txn, boolean begins) {}

@@ -7,20 +7,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Whether living owners keep their locks, each alone, for as long as the cluster takes the writes of all.
+ * Checks that live clients hold a lock exclusively, and do not lose it while the cluster accepts every client's writes.
  *
- * <p>Calls: {@code lock}, ok with the fact {@code token}; {@code verify} with a token, which answers whether it holds;
- * {@code lost-lock} with a token, when its owner was told so; {@code add}, any write.
+ * <p>A successful {@code lock} has the field {@code token}. {@code verify} returns whether a token still holds the
+ * lock. {@code lost-lock} records that a token's owner was notified of a loss. {@code add} is an ordinary write.
  */
 public final class LivingOwnersChecker {
-    /** A lease lives for ten seconds and is renewed each third of that: an outage may cost it if it is as long as this. */
+    /**
+     * The shortest outage that excuses the loss of a lease, which has a TTL of ten seconds and is renewed every third
+     * of it.
+     */
     private static final long OUTAGE = Duration.ofSeconds(5).toNanos();
 
     private static final long LEASE = Duration.ofSeconds(12).toNanos();
 
     private LivingOwnersChecker() {}
 
-    /** Judges all locks of a history, which all have one name. */
+    /** Checks the lock operations in a history, which all use the same lock. */
     public static Verdict check(List<Call> calls) {
         Restores restores = Restores.of(calls);
         List<String> problems = new ArrayList<>();
@@ -33,7 +36,7 @@ public final class LivingOwnersChecker {
                         .filter(grant -> !restores.within(
                                 grant.begin().time(), look.begin().time()))
                         .findFirst()
-                        .ifPresent(grant -> problems.add("two hold a lock: " + look + " after " + grant));
+                        .ifPresent(grant -> problems.add("two clients hold a lock: " + look + " after " + grant));
             }
         }
         List<Call> writes = acknowledged(calls, "add");
@@ -42,7 +45,7 @@ public final class LivingOwnersChecker {
             if (!restores.within(told - LEASE, told)
                     && !anyFailed(calls, told - LEASE, told)
                     && longestSilence(writes, told - LEASE, told) < OUTAGE) {
-                problems.add("a living owner lost its lock although writes went on all the time: " + loss);
+                problems.add("a live owner lost its lock although writes kept succeeding: " + loss);
             }
         }
         return Verdict.of("living-owners", problems);
@@ -54,7 +57,9 @@ public final class LivingOwnersChecker {
                 .toList();
     }
 
-    /** A program that could not write within the time of a call could as little renew a lease. */
+    /**
+     * Whether any write failed in this interval. A client whose write timed out may have failed to renew its lease too.
+     */
     private static boolean anyFailed(List<Call> calls, long from, long until) {
         return calls.stream()
                 .filter(call -> call.f().equals("add") && call.outcome() != OpType.OK)

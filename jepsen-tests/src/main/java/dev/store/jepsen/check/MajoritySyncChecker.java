@@ -10,15 +10,15 @@ import java.util.Optional;
  * only if the right nodes also lose power at that moment; this checker finds it without that coincidence.
  */
 public final class MajoritySyncChecker {
-    /** The fact of an acknowledged write that lists the nodes that had synced it. */
+    /** The field of an acknowledged write that lists the nodes that had synced it. */
     public static final String SYNCED_ON = "synced-on";
 
-    /** The fact that gives the number of voters. */
+    /** The field with the number of voters. */
     public static final String VOTERS = "voters";
 
     private MajoritySyncChecker() {}
 
-    /** The verdict; empty if no call of the history has recorded syncs. */
+    /** Checks a history. Returns empty if no operation has recorded syncs. */
     public static Optional<Verdict> check(List<Call> calls) {
         boolean recorded = false;
         List<String> problems = new ArrayList<>();

@@ -5,26 +5,26 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A sequential object that operations are held against.
+ * The sequential specification of an object, against which linearizability is checked.
  *
- * @param <S> its state: immutable, with value equality
+ * @param <S> the object's state, which must be immutable and have value equality
  */
 public interface Model<S> {
-    /** State before anything was done. */
+    /** The initial state. */
     S initial();
 
     /**
-     * The state after an operation, or empty if the object in this state would not have answered so. An operation with an
-     * unknown outcome is asked for its effect, as if it had taken one.
+     * The state after an operation, or empty if the operation's result is impossible in this state. An operation with
+     * an unknown outcome is treated as if it had taken effect.
      */
     Optional<S> step(S state, Call call);
 
-    /** Whether an operation had, or may have had, an effect or a sight of the state. */
+    /** Whether an operation is relevant to the check: it observed the state, changed it, or may have changed it. */
     boolean tells(Call call);
 
     /**
-     * Whether the others can be explained without an operation wherever they can be explained with it: so if it is only
-     * a sight of the state, or an effect that none of them has seen.
+     * Whether removing an operation keeps every linearizable history linearizable. That is the case if it only observes
+     * the state, or if none of the others observed its effect.
      */
     boolean dispensable(Call call, List<Call> others);
 }

@@ -10,21 +10,21 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Whether no number that a cluster gives out ever means two things, and whether what is asked for later gets a greater one;
- * also across restores, so that who knows an old number never takes it for a new one.
+ * Checks that revisions, versions and fencing tokens are never reused, and that later requests get greater numbers.
+ * This must also hold across restores, so that a client never mistakes an old number for a new one.
  *
- * <p>Calls with such numbers among their facts: {@code add} with {@code revision}; {@code publish} with {@code version}, and
- * the entry as key; {@code lock} with {@code token}, and the lock as key. Calls that list what listeners were given:
- * {@code saw-elements} with [revision, element], {@code saw-versions} with [version, content].
+ * <p>The numbers are the fields {@code revision} of {@code add}, {@code version} of {@code publish} (keyed by entry)
+ * and {@code token} of {@code lock} (keyed by lock). {@code saw-elements} and {@code saw-versions} list what listeners
+ * received, as [revision, element] and [version, content].
  */
 public final class OneMeaningChecker {
     private final List<String> problems = new ArrayList<>();
-    /** By kind and number: what it meant first. */
+    /** The first value that was seen for each kind of number and number. */
     private final Map<String, String> meanings = new HashMap<>();
 
     private OneMeaningChecker() {}
 
-    /** Judges all numbers of a history. */
+    /** Checks all numbers in a history. */
     public static Verdict check(List<Call> calls) {
         OneMeaningChecker checker = new OneMeaningChecker();
         Map<String, List<Call>> series = new TreeMap<>();
@@ -62,9 +62,10 @@ public final class OneMeaningChecker {
 
     private void means(String kind, long number, String meaning) {
         String other = meanings.putIfAbsent(kind + "=" + number, meaning);
-        // Locks: two grants to one owner are two things as well, which rises() tells.
+        // This misses a token that was granted twice to the same owner. The check that numbers increase finds that
+        // case.
         if (other != null && !other.equals(meaning)) {
-            problems.add(kind + " " + number + " means " + other + " and " + meaning);
+            problems.add(kind + " " + number + " was used for both " + other + " and " + meaning);
         }
     }
 
@@ -84,7 +85,7 @@ public final class OneMeaningChecker {
                 }
             }
             if (greatest != null && greatest.number(number) >= call.number(number)) {
-                problems.add("a " + number + " that is not above one that was known before it was asked for: "
+                problems.add("a " + number + " is not greater than one that was known before it was requested: "
                         + greatest + " and " + call);
             }
         }

@@ -7,12 +7,13 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * One key with {@code read}, {@code write}, {@code delete} and {@code cas}. Its state is the value, empty while the key
- * does not exist. A {@code cas} whose compare did not hold is a {@code fail} with the error {@value #MISMATCH} and says
- * that the value was another one.
+ * The model of a single key with {@code read}, {@code write}, {@code delete} and {@code cas} (compare-and-set).
+ *
+ * <p>The state is the value, or empty if the key does not exist. A {@code cas} whose comparison fails is recorded as
+ * {@code fail} with the error {@value #MISMATCH}, which shows that the key had a different value.
  */
 public final class Register implements Model<Optional<Object>> {
-    /** Error of a cas whose compare did not hold. */
+    /** The error of a compare-and-set whose comparison failed. */
     public static final String MISMATCH = "compare-failed";
 
     @Override
@@ -45,7 +46,7 @@ public final class Register implements Model<Optional<Object>> {
         return call.f().equals("read") || call.outcome() == OpType.FAIL;
     }
 
-    /** The value after an operation with an effect. */
+    /** The value that a successful write, compare-and-set or deletion leaves. */
     private static Optional<Object> left(Call call) {
         return switch (call.f()) {
             case "write" -> Optional.ofNullable(call.argument());
@@ -58,7 +59,7 @@ public final class Register implements Model<Optional<Object>> {
         if (call.f().equals("read")) {
             return value.equals(Optional.ofNullable(call.answer()));
         }
-        // One that found another value may have found this one.
+        // A failed compare-and-set saw some other value than it expected, which may have been this one.
         return call.f().equals("cas")
                 && (call.outcome() == OpType.FAIL
                         || value.equals(Optional.ofNullable(pair(call).get(0))));

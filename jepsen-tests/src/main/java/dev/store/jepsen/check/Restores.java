@@ -6,18 +6,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The restores from a snapshot in a history, each of which begins a new incarnation of the cluster. What was acknowledged
- * before the snapshot was asked for must be there afterwards; what was acknowledged later may be gone.
+ * The snapshot restores in a history. Each starts a new incarnation of the cluster. Writes that were acknowledged
+ * before the snapshot was requested must survive, and later writes may be lost.
  *
- * <p>Facts of the call {@code nemesis-restore-snapshot}: {@code saving}, just before the snapshot was asked for, and
- * {@code restored}, when all old nodes had been killed and no new one was started yet; in nanoseconds of the history.
+ * <p>A restore is a {@code nemesis-restore-snapshot} operation with the fields {@code saving} and {@code restored},
+ * both in nanoseconds of the history.
  */
 public final class Restores {
-    /** Call of a restore. */
+    /** The name of the restore operation. */
     public static final String CALL = "nemesis-restore-snapshot";
-    /** Its fact: just before the snapshot was asked for. */
+    /** The field for the time just before the snapshot was requested. */
     public static final String SAVING = "saving";
-    /** Its fact: between the old nodes and the new ones. */
+    /** The field for a time when all old nodes had been killed and no new node had started. */
     public static final String RESTORED = "restored";
 
     private final List<Restore> all;
@@ -28,7 +28,7 @@ public final class Restores {
         this.all = List.copyOf(all);
     }
 
-    /** Those of a history. */
+    /** Finds the restores in a history. */
     public static Restores of(List<Call> calls) {
         return new Restores(calls.stream()
                 .filter(call -> call.f().equals(CALL) && call.outcome() == OpType.OK)
@@ -36,16 +36,16 @@ public final class Restores {
                 .toList());
     }
 
-    /** Whether the cluster was restored in this time, or what was done then may be gone. */
+    /** Whether this interval overlaps the time from a snapshot to its restore, in which writes may be lost. */
     boolean within(long fromNanos, long untilNanos) {
         return all.stream().anyMatch(one -> one.saving() <= untilNanos && one.restored() >= fromNanos);
     }
 
     /**
-     * The history as each incarnation must explain it: its own looks, and all changes up to its end; those that may be gone
-     * have an unknown outcome.
+     * Splits the history by incarnation. Each part has that incarnation's reads and all writes up to its end. Writes
+     * that a restore may have lost are given an unknown outcome.
      *
-     * @param look name of the calls that only look
+     * @param look the name of the read operation
      */
     public List<List<Call>> incarnations(List<Call> calls, String look) {
         List<List<Call>> incarnations = new ArrayList<>();

@@ -12,17 +12,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Replays the timeline by revision: every answer must be what the timeline says at the revision in its header, every
- * change must have been asked for exactly once, and revisions must follow real time.
+ * Checks operations against the timeline by revision. Every response must match the timeline at the revision in its
+ * header, every change must come from exactly one request, and revisions must respect real-time order.
  *
- * <p>It trusts revisions where {@link LinearizabilityChecker} does not, and in return takes any number of operations and
- * processes. The values of writes must be unique. Calls of other kinds than {@code read}, {@code local-read},
- * {@code write}, {@code delete} and {@code cas} are left out; the fact {@code revision} is the header's.
+ * <p>Unlike {@link LinearizabilityChecker}, this checker trusts revisions, and in return handles any number of
+ * operations and processes. Written values must be unique. It checks {@code read}, {@code local-read}, {@code write},
+ * {@code delete} and {@code cas}, whose field {@code revision} comes from the response header.
  */
 public final class RevisionOrderChecker {
     private static final String NAME = "revision-order";
 
-    /** Judges calls against the timeline of their keys. */
+    /** Checks operations against the timeline of their keys. */
     public Verdict check(List<Call> calls, Timeline timeline) {
         List<String> problems = new ArrayList<>();
         answers(calls, timeline, problems);
@@ -39,14 +39,14 @@ public final class RevisionOrderChecker {
                 continue;
             }
             if (revision < 0) {
-                problems.add("an answer without a revision: " + call);
+                problems.add("a response without a revision: " + call);
                 continue;
             }
             Optional<String> at = timeline.valueAt(call.key(), revision);
             switch (call.f()) {
                 case "read", "local-read" -> {
                     if (!at.equals(text(call.answer()))) {
-                        problems.add("a read of something else than the value at its revision, which is " + at + ": "
+                        problems.add("a read did not return the value at its revision, which is " + at + ": "
                                 + call);
                     }
                 }
@@ -55,7 +55,7 @@ public final class RevisionOrderChecker {
                     Optional<String> wanted = writes ? text(call.argument()) : Optional.empty();
                     if ((writes && !timeline.changedAt(call.key(), revision)) || !at.equals(wanted)) {
                         problems.add(
-                                "an acknowledged write that is lost, the value at its revision is " + at + ": " + call);
+                                "an acknowledged write was lost; the value at its revision is " + at + ": " + call);
                     }
                 }
                 case "cas" -> cas(call, mismatch, timeline, problems);
@@ -69,17 +69,17 @@ public final class RevisionOrderChecker {
         Optional<String> expected = call.argument() instanceof List<?> pair ? text(pair.get(0)) : Optional.empty();
         if (mismatch) {
             if (timeline.valueAt(call.key(), revision).equals(expected)) {
-                problems.add("a compare that failed although it held at its revision: " + call);
+                problems.add("a comparison failed although it was true at its revision: " + call);
             }
             return;
         }
         Optional<String> at = timeline.valueAt(call.key(), revision);
         if (!timeline.changedAt(call.key(), revision) || !at.equals(written(call))) {
-            problems.add("an acknowledged cas that is lost, the value at its revision is " + at + ": " + call);
+            problems.add("an acknowledged cas was lost; the value at its revision is " + at + ": " + call);
         }
         Optional<String> before = timeline.valueAt(call.key(), revision - 1);
         if (!before.equals(expected)) {
-            problems.add("a compare that held although the value before was " + before + ": " + call);
+            problems.add("a comparison succeeded although the previous value was " + before + ": " + call);
         }
     }
 
@@ -89,7 +89,7 @@ public final class RevisionOrderChecker {
             written(call).ifPresent(value -> {
                 Call other = writers.put(call.key() + "=" + value, call);
                 if (other != null) {
-                    throw new IllegalArgumentException("two writes of one value: " + other + " and " + call);
+                    throw new IllegalArgumentException("two writes of the same value: " + other + " and " + call);
                 }
             });
         }
@@ -101,17 +101,17 @@ public final class RevisionOrderChecker {
             String written = change.key() + "=" + change.value();
             Call writer = writers.get(written);
             if (writer == null) {
-                problems.add("a change that nobody asked for: " + change);
+                problems.add("a change that no client requested: " + change);
             } else if (writer.outcome() == OpType.FAIL) {
-                problems.add("a write that was refused and took effect, " + change + ": " + writer);
+                problems.add("a write was rejected but took effect, " + change + ": " + writer);
             }
             if (!seen.add(written)) {
-                problems.add("a write that took effect twice, the second time as " + change);
+                problems.add("a write took effect twice, the second time as " + change);
             }
         }
     }
 
-    /** For A completed before B began: revision(A) <= revision(B), and less if B wrote. */
+    /** If A completed before B began, B's revision must be at least A's, and greater if B is a write. */
     private static void realTime(List<Call> calls, Timeline timeline, List<String> problems) {
         Map<String, Long> effects = new HashMap<>();
         timeline.changes().forEach(change -> {
@@ -147,12 +147,12 @@ public final class RevisionOrderChecker {
             if (effect != null && effect <= reached) {
                 problems.add("a write at revision " + effect + " after " + reachedBy + ": " + call);
             } else if (effect == null && call.number("revision") >= 0 && call.number("revision") < reached) {
-                problems.add("an answer older than one that was complete before, " + reachedBy + ": " + call);
+                problems.add("a stale response, older than that of the earlier operation " + reachedBy + ": " + call);
             }
         }
     }
 
-    /** The value that a call writes if it takes effect. */
+    /** The value that an operation writes if it takes effect. */
     private static Optional<String> written(Call call) {
         return switch (call.f()) {
             case "write" -> text(call.argument());

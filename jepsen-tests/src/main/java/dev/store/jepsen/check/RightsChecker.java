@@ -8,21 +8,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether writes were done just when their writer had the right to. One process gives and takes the right; the fact {@code
- * revision} says when each change and each write took effect, and the right is there at first.
+ * Checks that authorization is decided in log order: a write succeeds only if its client has the permission at the
+ * write's revision. A write may be denied only if the permission was missing at some time during the request.
  *
- * <p>A write at a revision needs the right there. A write may be refused only if the right was missing at some moment between its
- * beginning and its end. Where the outcome of a change is not known, nothing is said of what lies between its neighbours.
+ * <p>The permission is granted initially, and one process revokes and grants it. The field {@code revision} gives the
+ * revision of each permission change and each write. If the outcome of a change is unknown, any result is accepted
+ * between the changes before and after it.
  */
 public final class RightsChecker {
     private final String change;
     private final String write;
 
     /**
-     * A checker.
+     * Creates a checker.
      *
-     * @param change name of the calls that give the right, with true, or take it, with false
-     * @param write name of the calls that need it
+     * @param change the name of the operation that grants the permission (argument true) or revokes it (false)
+     * @param write the name of the operation that needs the permission
      */
     public RightsChecker(String change, String write) {
         this.change = change;
@@ -30,12 +31,12 @@ public final class RightsChecker {
     }
 
     /**
-     * The right for a time.
+     * An interval in which the permission has one state.
      *
-     * @param begun place in real time at which it can have begun
-     * @param known place from which on it surely held
-     * @param fromRevision the revision that began it
-     * @param allowed null if nobody knows
+     * @param begun the earliest history index at which the interval can have begun
+     * @param known the history index by which it had certainly begun
+     * @param fromRevision the revision at which it began
+     * @param allowed whether the permission is granted, or null if that is unknown
      */
     private record Span(
             long begun,
@@ -43,7 +44,7 @@ public final class RightsChecker {
             long fromRevision,
             @Nullable Boolean allowed) {}
 
-    /** Judges the writes. */
+    /** Checks the writes in a history. */
     public Verdict check(List<Call> calls) {
         List<Span> spans = spans(calls);
         List<String> problems = new ArrayList<>();
@@ -52,9 +53,9 @@ public final class RightsChecker {
                 continue;
             }
             if (call.outcome() == OpType.OK && !mayBeAllowed(spans, call.number("revision"))) {
-                problems.add("done without the right: " + call);
+                problems.add("a write succeeded without the permission: " + call);
             } else if (isRefused(call) && !mayBeMissing(spans, call)) {
-                problems.add("refused in spite of the right: " + call);
+                problems.add("a write was denied despite the permission: " + call);
             }
         }
         return Verdict.of("rights", problems);
@@ -76,7 +77,7 @@ public final class RightsChecker {
         for (Call call : changes) {
             long begin = call.begin().index();
             if (call.outcome() == OpType.OK) {
-                // One that was lost may still take effect until another one has.
+                // A change with an unknown outcome may still take effect until a later change has.
                 Boolean allowed = lost ? null : Boolean.TRUE.equals(call.argument());
                 spans.add(new Span(begin, call.endIndex(), call.number("revision"), allowed));
                 lost = false;
@@ -99,7 +100,7 @@ public final class RightsChecker {
         return !Boolean.FALSE.equals(allowed);
     }
 
-    /** Whether the right can have been missing at some moment of a call. */
+    /** Whether the permission may have been missing at any time during an operation. */
     private static boolean mayBeMissing(List<Span> spans, Call call) {
         for (int i = 0; i < spans.size(); i++) {
             long until = i + 1 < spans.size() ? spans.get(i + 1).known : Long.MAX_VALUE;

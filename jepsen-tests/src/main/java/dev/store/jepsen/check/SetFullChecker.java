@@ -10,12 +10,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Whether a set of unique elements behaves as one: calls {@code add} with an element, and {@code read-set} whose answer is
- * the list of all elements. After Jepsen's {@code set-full} in its linearizable form: what was known to be in the set when
- * a read began must be in its answer, and stay.
+ * Checks a grow-only set, like Jepsen's {@code set-full} in its linearizable mode: an element that was known to be in
+ * the set when a read began must be in that read and in all later ones.
+ *
+ * <p>{@code add} adds a unique element, and {@code read-set} returns all elements.
  */
 public final class SetFullChecker {
-    /** Judges the calls of one set. */
+    /** Checks the operations on one set. */
     public Verdict check(List<Call> calls) {
         Map<Object, Call> adds = new HashMap<>();
         List<Call> reads = new ArrayList<>();
@@ -29,7 +30,7 @@ public final class SetFullChecker {
             }
         }
         List<String> problems = new ArrayList<>();
-        // Place in real time from which an element is known to be in the set.
+        // The history index from which each element is known to be in the set.
         Map<Object, Long> known = new HashMap<>();
         Map<Object, String> knownBy = new HashMap<>();
         adds.forEach((element, add) -> {
@@ -62,16 +63,16 @@ public final class SetFullChecker {
     private static List<?> elements(Call read, Map<Object, Call> adds, List<String> problems) {
         List<?> elements = SightingText.list(read.answer());
         if (new HashSet<>(elements).size() != elements.size()) {
-            problems.add("an element twice in the read that began at #"
+            problems.add("a duplicate element in the read that began at #"
                     + read.begin().index());
         }
         for (Object element : elements) {
             Call add = adds.get(element);
             if (add == null || add.begin().index() > read.endIndex()) {
-                problems.add("element " + element + " that nobody had added is in the read that began at #"
+                problems.add("element " + element + ", which no client had added, is in the read that began at #"
                         + read.begin().index());
             } else if (add.outcome() == OpType.FAIL) {
-                problems.add("element " + element + " whose add was refused is in the read that began at #"
+                problems.add("element " + element + ", whose add was rejected, is in the read that began at #"
                         + read.begin().index());
             }
         }

@@ -2,20 +2,20 @@ package dev.store.jepsen.check;
 
 import java.util.List;
 
-/** What a watcher saw, in order. */
+/** One message that a watcher received. */
 public sealed interface Sighting {
     /**
-     * A watch began, for the first time or again after its connection was lost.
+     * The watch was created, for the first time or after a reconnect.
      *
-     * @param startRevision first revision asked for
+     * @param startRevision the first revision that was requested
      */
     record Began(long startRevision) implements Sighting {}
 
     /**
-     * One list of events.
+     * A batch of events.
      *
      * @param changes the events
-     * @param fragment more of the last revision follow
+     * @param fragment whether more events of the last revision follow
      */
     record Events(List<Change> changes, boolean fragment) implements Sighting {
         public Events {
@@ -26,14 +26,14 @@ public sealed interface Sighting {
     /**
      * A progress notification.
      *
-     * @param revision every event up to it has been sent
+     * @param revision the revision up to which all events have been sent
      */
     record Progress(long revision) implements Sighting {}
 
     /**
-     * The watch was ended because what it still wanted is no longer kept.
+     * The watch was cancelled because the revisions that it needed were compacted.
      *
-     * @param compactRevision first revision from which a watch can begin
+     * @param compactRevision the first revision at which a watch can start
      */
     record Compacted(long compactRevision) implements Sighting {}
 }

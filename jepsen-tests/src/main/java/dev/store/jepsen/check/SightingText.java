@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Sightings and changes as values that a history can hold. */
+/** Converts watch messages and changes to and from the nested lists that a history can store. */
 public final class SightingText {
     private SightingText() {}
 
-    /** A list of lists, each with its kind first. */
+    /** Encodes each message as a list that starts with its type. */
     public static List<Object> write(List<Sighting> sightings) {
         List<Object> all = new ArrayList<>();
         for (Sighting sighting : sightings) {
@@ -25,7 +25,7 @@ public final class SightingText {
         return all;
     }
 
-    /** A list of revision, key and value; a deletion has no value. */
+    /** Encodes each change as [revision, key, value], or [revision, key] for a deletion. */
     public static List<Object> writeChanges(List<Change> changes) {
         List<Object> all = new ArrayList<>();
         for (Change change : changes) {
@@ -38,7 +38,7 @@ public final class SightingText {
         return all;
     }
 
-    /** The sightings of such a list; throws IllegalArgumentException if it is none. */
+    /** The inverse of {@link #write}. Throws IllegalArgumentException for malformed input. */
     public static List<Sighting> read(@Nullable Object value) {
         List<Sighting> sightings = new ArrayList<>();
         for (Object item : list(value)) {
@@ -51,13 +51,13 @@ public final class SightingText {
                             new Sighting.Events(readChanges(parts.get(2)), Boolean.TRUE.equals(parts.get(1)));
                         case "progress" -> new Sighting.Progress(number(parts.get(1)));
                         case "compacted" -> new Sighting.Compacted(number(parts.get(1)));
-                        default -> throw new IllegalArgumentException(kind + " (expected: a kind of sighting)");
+                        default -> throw new IllegalArgumentException(kind + " (expected: began, events, progress or compacted)");
                     });
         }
         return sightings;
     }
 
-    /** The changes of such a list; throws IllegalArgumentException if it is none. */
+    /** The inverse of {@link #writeChanges}. Throws IllegalArgumentException for malformed input. */
     public static List<Change> readChanges(@Nullable Object value) {
         List<Change> changes = new ArrayList<>();
         for (Object item : list(value)) {

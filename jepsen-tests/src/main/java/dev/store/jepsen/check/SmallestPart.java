@@ -7,29 +7,30 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Makes a history that cannot be explained as small as it gets while it still cannot: first the shortest beginning, then
- * without each operation that may be left out.
+ * Shrinks a non-linearizable history to a small counterexample. It finds the shortest non-linearizable prefix, and then
+ * removes every operation that it can.
  *
- * <p>Only what is left out soundly is: where the part has no explanation the whole has none either. The result depends on
- * the order of trying and is not the least of all parts, but none of its operations can be left out any more, unless time
- * was short.
+ * <p>Each removal is sound: if the remaining part is not linearizable, neither is the whole. The result depends on the
+ * order of the attempts and need not be the smallest. Unless time ran out, no further operation can be removed from it.
  */
 final class SmallestPart<S> {
     private final Model<S> model;
     private final Predicate<List<Call>> broken;
 
     /**
-     * @param broken whether operations surely cannot be explained; false where that is not known
+     * Creates a shrinker.
+     *
+     * @param broken whether operations are certainly not linearizable; false if that is unknown
      */
     SmallestPart(Model<S> model, Predicate<List<Call>> broken) {
         this.model = model;
         this.broken = broken;
     }
 
-    /** A part of these operations, which are broken. */
+    /** Shrinks a list of operations that is not linearizable. */
     List<Call> of(List<Call> calls) {
         List<Call> part = shortestBeginning(calls);
-        // Many at once as long as that goes well, since each try is a search.
+        // Each attempt costs a search, so remove large chunks for as long as that works.
         for (int many = part.size() / 2; many >= 1; many /= 2) {
             List<Call> smaller = without(part, many);
             while (smaller.size() < part.size()) {
@@ -40,7 +41,7 @@ final class SmallestPart<S> {
         return part;
     }
 
-    /** Goes through a part from its end and leaves out so many at a time. */
+    /** Makes one pass from the end of the list, trying to remove {@code many} operations at a time. */
     private List<Call> without(List<Call> calls, int many) {
         List<Call> part = calls;
         for (int until = part.size(); until > 0; until -= many) {
@@ -58,7 +59,7 @@ final class SmallestPart<S> {
         return part;
     }
 
-    /** A longer beginning of a broken one is broken too, so the shortest is found by halving. */
+    /** Uses binary search, since every extension of a non-linearizable prefix is non-linearizable too. */
     private List<Call> shortestBeginning(List<Call> calls) {
         List<Long> ends = calls.stream()
                 .map(Call::endIndex)
@@ -79,7 +80,7 @@ final class SmallestPart<S> {
         return broken.test(beginning) ? beginning : calls;
     }
 
-    /** What was known at a moment: operations that had not ended yet may have had their effect or not. */
+    /** The prefix of the history up to an index. Operations that were still in flight get an unknown outcome. */
     private List<Call> until(List<Call> calls, long moment) {
         List<Call> known = new ArrayList<>();
         for (Call call : calls) {

@@ -7,19 +7,21 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The whole history of keys by revision: the one line of truth that answers, watches and members are held against. */
+/**
+ * All changes to the keys of a run, in revision order. Responses and watch events are checked against this reference.
+ */
 public final class Timeline {
     private final List<Change> changes;
     private final Map<String, NavigableMap<Long, Optional<String>>> byKey = new HashMap<>();
 
-    /** A timeline of changes in order of revision; throws IllegalArgumentException if they are not. */
+    /** Creates a timeline. Throws IllegalArgumentException if the changes are not in revision order. */
     public Timeline(List<Change> changes) {
         this.changes = List.copyOf(changes);
         long last = 0;
         for (Change change : changes) {
             if (change.revision() < last) {
                 throw new IllegalArgumentException(
-                        change + " after revision " + last + " (expected: rising revisions)");
+                        change + " after revision " + last + " (expected: non-decreasing revisions)");
             }
             last = change.revision();
             byKey.computeIfAbsent(change.key(), key -> new TreeMap<>())
@@ -39,7 +41,7 @@ public final class Timeline {
         return from < to ? changes.subList(from, to) : List.of();
     }
 
-    /** Place of the first change of this revision or a later one. */
+    /** The position of the first change at or after this revision. */
     private int firstAt(long revision) {
         int low = 0;
         int high = changes.size();
@@ -54,7 +56,7 @@ public final class Timeline {
         return low;
     }
 
-    /** Value of a key at a revision; empty if it did not exist. */
+    /** The value of a key at a revision, or empty if the key did not exist. */
     public Optional<String> valueAt(String key, long revision) {
         NavigableMap<Long, Optional<String>> versions = byKey.get(key);
         if (versions == null) {
@@ -64,7 +66,7 @@ public final class Timeline {
         return entry == null ? Optional.empty() : entry.getValue();
     }
 
-    /** Whether this key changed at this very revision. */
+    /** Whether a key changed at exactly this revision. */
     public boolean changedAt(String key, long revision) {
         NavigableMap<Long, Optional<String>> versions = byKey.get(key);
         return versions != null && versions.containsKey(revision);

@@ -3,12 +3,12 @@ package dev.store.jepsen.check;
 import java.util.List;
 
 /**
- * What a checker says about a history. Only {@link Status#VALID} is a pass: a checker that could not finish has shown
+ * The result of one checker for a history. Only {@link Status#VALID} is a pass: a checker that timed out proves
  * nothing.
  *
- * @param checker who says it
- * @param status what it says
- * @param problems what is wrong, in words, the first one first
+ * @param checker the name of the checker
+ * @param status the result
+ * @param problems descriptions of the violations, in the order in which they were found
  */
 public record Verdict(String checker, Status status, List<String> problems) {
     private static final int SHOWN = 10;
@@ -17,13 +17,13 @@ public record Verdict(String checker, Status status, List<String> problems) {
         problems = List.copyOf(problems);
     }
 
-    /** How a check ends. */
+    /** The possible results of a check. */
     public enum Status {
-        /** The promise was kept. */
+        /** The guarantee held. */
         VALID,
-        /** The promise was broken. */
+        /** The guarantee was violated. */
         INVALID,
-        /** The checker ran out of time. */
+        /** The checker timed out, or lacked the data to decide. */
         UNKNOWN
     }
 
@@ -31,7 +31,7 @@ public record Verdict(String checker, Status status, List<String> problems) {
         return new Verdict(checker, problems.isEmpty() ? Status.VALID : Status.INVALID, problems);
     }
 
-    /** Whether the promise was shown to be kept. */
+    /** Whether the guarantee was shown to hold. */
     public boolean valid() {
         return status == Status.VALID;
     }

@@ -8,19 +8,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Whether subscribers of configuration entries get every version in order, none twice and none left out, with the content
- * that was published under it.
+ * Checks that subscribers of a configuration entry get every version in order, without duplicates or gaps, and with the
+ * content that was published.
  *
- * <p>Calls: {@code publish} with the entry as key and the content as argument, ok with the fact {@code version};
- * {@code roll-back} with the version as argument, ok with the fact {@code version}; {@code subscription}, whose key is the
- * entry and whose answer lists [kind, version, content] as they came: {@code PRESENT} first and after each new connection
- * that could not go on, {@code NEXT} for the version after the last one, {@code GAP} where what follows is not kept.
+ * <p>All operations have the entry as their key. The argument of {@code publish} is the content, and that of
+ * {@code roll-back} is a version. Both have the field {@code version} on success.
+ *
+ * <p>{@code subscription} returns the [kind, version, content] updates in the order in which they arrived. The kind is
+ * {@code PRESENT} for the first update and after a reconnect that could not resume, {@code NEXT} for the next version,
+ * and {@code GAP} if the versions in between are no longer retained.
  */
 public final class VersionsChecker {
-    /** Of the hundred versions that are kept, leave some for what was published meanwhile. */
+    /** Store retains 100 versions. This leaves a margin for versions that were published concurrently. */
     private static final long SURELY_KEPT = 80;
 
-    /** Judges publications and subscriptions. */
+    /** Checks the publications and subscriptions in a history. */
     public Verdict check(List<Call> calls) {
         List<String> problems = new ArrayList<>();
         Map<String, Map<Long, String>> contents = new HashMap<>();
@@ -48,7 +50,7 @@ public final class VersionsChecker {
                     String other = contents.computeIfAbsent(call.key(), key -> new HashMap<>())
                             .putIfAbsent(version, String.valueOf(call.argument()));
                     if (other != null) {
-                        problems.add("one version for two publications, the other one of " + other + ": " + call);
+                        problems.add("two publications got the same version; the other one had " + other + ": " + call);
                     }
                 }
             }
@@ -71,20 +73,20 @@ public final class VersionsChecker {
             if (version <= last) {
                 problems.add(entry + ": version " + version + " after version " + last);
             } else if (kind.equals("NEXT") && last > 0 && version != last + 1) {
-                problems.add(entry + ": version " + version + " came as the next one after " + last);
+                problems.add(entry + ": version " + version + " arrived as the next version after " + last);
             }
             if (kind.equals("GAP") && version - last < SURELY_KEPT) {
-                problems.add(entry + ": version " + version + " came after " + last
-                        + " as if what lies between were not kept any more");
+                problems.add(entry + ": version " + version + " arrived after " + last
+                        + " as a gap, although the versions in between were still retained");
             }
             if (!known.getOrDefault(version, content).equals(content)) {
-                problems.add(entry + ": version " + version + " came as " + content + " (expected: "
+                problems.add(entry + ": version " + version + " arrived with " + content + " (expected: "
                         + known.get(version) + ")");
             }
             last = Math.max(last, version);
         }
         if (last < newest.getOrDefault(entry, 0L)) {
-            problems.add(entry + ": a subscriber got no further than version " + last + " (expected: "
+            problems.add(entry + ": a subscriber stopped at version " + last + " (expected: "
                     + newest.get(entry) + ")");
         }
     }

@@ -7,28 +7,29 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Holds what one watcher saw against the timeline, guarantee by guarantee; the names and the wording are those of
+ * Checks the messages that one watcher received against the timeline. The guarantees have the same names as in
  * docs/reference/guarantees.md.
  */
 public final class WatchGuaranteesChecker {
     private static final String ORDERED =
-            "Ordered: events come in order of revision; an older one never follows a newer one";
-    private static final String UNIQUE = "Unique: an event never comes twice";
-    private static final String RELIABLE = "Reliable: no event is left out; whoever saw a and c saw b between them";
-    private static final String ATOMIC = "Atomic: the events of a revision come in one list";
+            "Ordered: events arrive in revision order";
+    private static final String UNIQUE = "Unique: no event is delivered twice";
+    private static final String RELIABLE = "Reliable: no event is skipped; a watcher that saw a and c also saw b between them";
+    private static final String ATOMIC = "Atomic: all events of a revision arrive in one batch";
     private static final String RESUMABLE =
-            "Resumable: a watch from the last revision seen + 1 goes on without a gap or a repeat";
+            "Resumable: a watch from the last seen revision + 1 continues without gaps or duplicates";
     private static final String BOOKMARKABLE =
-            "Bookmarkable: after progress at R, all events up to R were seen and every later one is greater than R";
+            "Bookmarkable: after a progress notification at R, all events up to R have arrived and all"
+                    + " later ones are above R";
 
     /**
-     * Judges one watcher.
+     * Checks one watcher.
      *
-     * @param name who watched, for messages
-     * @param sightings what it saw
-     * @param wanted which changes it had asked for
-     * @param timeline what happened
-     * @param until revision up to which it must have seen everything
+     * @param name the watcher's name, for messages
+     * @param sightings the messages that it received
+     * @param wanted selects the changes that it watched
+     * @param timeline all changes
+     * @param until the revision up to which it must have received every change
      */
     public Verdict check(
             String name, List<Sighting> sightings, Predicate<Change> wanted, Timeline timeline, long until) {
@@ -58,7 +59,7 @@ public final class WatchGuaranteesChecker {
         private boolean resumed;
         private boolean inFragment;
         private long first;
-        /** Every wanted change up to here was seen or has been reported as missing. */
+        /** Every watched change up to this revision was either received or has been reported as missing. */
         private long covered;
 
         private long lastRevision;
@@ -81,7 +82,7 @@ public final class WatchGuaranteesChecker {
             inFragment = false;
             if (began.startRevision() > covered + 1
                     && !missing(covered + 1, began.startRevision() - 1).isEmpty()) {
-                broken(RESUMABLE, "began again at " + began.startRevision() + " after " + covered);
+                broken(RESUMABLE, "resumed at " + began.startRevision() + " after " + covered);
             }
         }
 
@@ -94,16 +95,16 @@ public final class WatchGuaranteesChecker {
                     broken(ORDERED, change + " after revision " + lastRevision);
                 }
                 if (closed.contains(revision)) {
-                    broken(ATOMIC, change + " in a later list than other events of its revision");
+                    broken(ATOMIC, change + " arrived in a later batch than other events of its revision");
                 }
                 if (revision <= bookmark) {
                     broken(BOOKMARKABLE, change + " after progress at " + bookmark);
                 }
                 if (!seen.add(change.toString())) {
-                    broken(resumed ? RESUMABLE : UNIQUE, change + " again");
+                    broken(resumed ? RESUMABLE : UNIQUE, change + " arrived again");
                 }
                 if (revision < first || !wanted.test(change)) {
-                    broken(RELIABLE, change + " was not asked for");
+                    broken(RELIABLE, change + " was not requested");
                 } else if (!timeline.between(revision, revision).contains(change)) {
                     broken(RELIABLE, change + " never happened");
                 }
@@ -130,10 +131,12 @@ public final class WatchGuaranteesChecker {
             bookmark = Math.max(bookmark, progress.revision());
         }
 
-        /** What lies below the compaction revision may be missed, by one who is told so; what is at it may not. */
+        /**
+         * A watcher that gets a compaction error may miss changes below the compaction revision, but not those at it.
+         */
         void compacted(Sighting.Compacted compacted) {
             if (compacted.compactRevision() <= covered + 1) {
-                broken(RESUMABLE, "refused as compacted at " + compacted.compactRevision() + " after " + covered);
+                broken(RESUMABLE, "cancelled as compacted at " + compacted.compactRevision() + " after " + covered);
             }
             covered = Math.max(covered, compacted.compactRevision() - 1);
             lastRevision = Math.max(lastRevision, compacted.compactRevision() - 1);
@@ -141,7 +144,7 @@ public final class WatchGuaranteesChecker {
 
         void ends(long until) {
             if (!started) {
-                problems.add("the watch never began");
+                problems.add("the watch was never created");
             } else {
                 gap(until, RELIABLE);
             }
@@ -162,7 +165,7 @@ public final class WatchGuaranteesChecker {
         }
 
         private void broken(String guarantee, String how) {
-            problems.add(guarantee + ". But: " + how);
+            problems.add(guarantee + ". Violation: " + how);
         }
     }
 }

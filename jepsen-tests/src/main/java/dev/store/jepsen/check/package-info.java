@@ -1,4 +1,4 @@
-/** Judges of recorded histories: pure, each with one promise to hold a cluster to. */
+/** The checkers. Each is a pure function of a recorded history, and verifies one guarantee. */
 @NullMarked
 package dev.store.jepsen.check;
 

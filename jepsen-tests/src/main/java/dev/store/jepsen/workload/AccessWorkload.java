@@ -28,14 +28,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * One gives and takes a right, others write with it all the time. Whoever proves nothing may do everything here, so that other
- * traffic on the cluster goes on.
+ * The {@code access} workload: one client grants and revokes a permission while others keep writing with it. The
+ * anonymous user is made an administrator, so that other workloads on the cluster are not affected.
  */
 public final class AccessWorkload extends ClientsWorkload {
-    /** Gives the right, or takes it: the argument says which. */
+    /** The operation that grants the permission (argument true) or revokes it (false). */
     public static final String ALLOW = "allow";
 
-    /** A write that needs the right. */
+    /** The operation that needs the permission. */
     public static final String WRITE = "write-allowed";
 
     private static final int CLIENTS = 9;
@@ -68,7 +68,7 @@ public final class AccessWorkload extends ClientsWorkload {
                     .addAddRoles("administrator")
                     .build());
         });
-        // Somebody must be able to change rights who does not prove nothing.
+        // Enforcing access control requires an administrator other than the anonymous user.
         surely(access -> {
             var unused = access.createToken(CreateTokenRequest.newBuilder()
                     .setName(name + "-administrator")
@@ -94,9 +94,12 @@ public final class AccessWorkload extends ClientsWorkload {
         });
     }
 
-    /** Until it is done, by this attempt or by one whose answer was lost. */
+    /**
+     * Retries a change until it succeeds, or until an earlier attempt whose response was lost turns out to have
+     * succeeded.
+     */
     private void surely(Consumer<AccessGrpc.AccessBlockingStub> change) {
-        Await.until(Await.PATIENCE, "rights are prepared", () -> {
+        Await.until(Await.PATIENCE, "the setup of access control", () -> {
             try {
                 change.accept(access(nodes.get(random.nextInt(nodes.size())).client()));
                 return true;
@@ -122,7 +125,10 @@ public final class AccessWorkload extends ClientsWorkload {
         super.close();
     }
 
-    /** Once: if an attempt before was done without an answer, this one is refused, and the next turn goes the other way. */
+    /**
+     * Grants or revokes the permission without retrying. If an earlier attempt succeeded without a response, this one
+     * is rejected, and the next one makes the opposite change.
+     */
     private void allow(Caller caller, boolean allowed) {
         ChangeRoleRequest.Builder change = ChangeRoleRequest.newBuilder().setName(name);
         ChangeRoleRequest request = (allowed ? change.addAddGrants(grant) : change.addRemoveGrants(grant)).build();

@@ -28,8 +28,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
 /**
- * Transactions of up to four operations that append to lists and read them. A list is one value; a transaction reads what
- * it touches at one revision, and writes if all of that is unchanged.
+ * The {@code append} workload: transactions of up to four micro-operations that append to lists and read them.
+ *
+ * <p>Each list is one value. A transaction uses optimistic concurrency: it reads all its keys at one revision, and
+ * writes only if none of them has changed.
  */
 public final class AppendWorkload extends ClientsWorkload {
     private static final String PREFIX = "append/";
@@ -45,7 +47,7 @@ public final class AppendWorkload extends ClientsWorkload {
         super(nodes, recorder, random, Crowd.of("append", CLIENTS, 10));
     }
 
-    /** One operation: an element to append, or 0 to read. */
+    /** A micro-operation: the element to append, or 0 for a read. */
     private record Mop(String key, long element) {
         List<Object> argument() {
             return element > 0 ? List.of(APPEND, key, element) : Arrays.asList(READ, key, null);
@@ -69,7 +71,7 @@ public final class AppendWorkload extends ClientsWorkload {
         long last = elements.get() / PER_KEY + ACTIVE;
         for (long i = 0; i <= last; i++) {
             List<Mop> mops = List.of(new Mop(PREFIX + i, 0));
-            Await.until(Await.PATIENCE, "a last read of a list", () -> caller.look(
+            Await.until(Await.PATIENCE, "the final read of a list", () -> caller.look(
                             "txn", arguments(mops), Map.of(), client -> run(client, mops))
                     .isPresent());
         }
@@ -81,7 +83,7 @@ public final class AppendWorkload extends ClientsWorkload {
         for (int i = 0; i < count; i++) {
             boolean appends = mine.nextBoolean();
             long element = appends ? elements.incrementAndGet() : 0;
-            // Keys go out of use, so that lists stay short.
+            // The window of active keys moves on, so that lists stay short.
             mops.add(new Mop(PREFIX + (elements.get() / PER_KEY + mine.nextInt(ACTIVE)), element));
         }
         return mops;
@@ -128,7 +130,7 @@ public final class AppendWorkload extends ClientsWorkload {
                 .txn(TxnRequest.newBuilder().setTxn(txn).build());
         return response.getResult().getSucceeded()
                 ? Caller.Answer.at(answer, response.getHeader().getRevision())
-                : Caller.Answer.refused("something was changed meanwhile");
+                : Caller.Answer.refused("conflict with a concurrent write");
     }
 
     private static State read(NodeClient client, Set<String> keys) {

@@ -24,8 +24,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A program that lives through everything: with one client, made once, it keeps a copy of the elements by a watch, follows a
- * configuration entry and a service, and is an instance of that service itself. What it was given is written down as it came.
+ * A simulated application that keeps one Java client through all faults. It mirrors the set's elements with a watch,
+ * subscribes to a configuration entry and a service, and is an instance of that service. It records all updates in
+ * order.
  */
 final class Application implements AutoCloseable {
     static final String PREFIX = "application/";
@@ -37,7 +38,7 @@ final class Application implements AutoCloseable {
     private final StoreClient store;
     private final LiveConfig config;
     private final ServiceWatch services;
-    /** Elements as the watch has them; guarded by this, as all below. */
+    /** The watch's copy of the set. Guarded by this, like the fields below. */
     private final Set<Long> elements = new TreeSet<>();
 
     private final List<Object> events = new ArrayList<>();
@@ -65,7 +66,7 @@ final class Application implements AutoCloseable {
         return store;
     }
 
-    /** Replaces its own instance by the same with another port; only the newest is kept alive. */
+    /** Registers the application's instance again with a different port. Only the newest registration is kept alive. */
     CompletableFuture<RegisteredInstance> register(int port) {
         RegisteredInstance before = instance;
         if (before != null) {
@@ -78,32 +79,32 @@ final class Application implements AutoCloseable {
         return store.services().register(registration).whenComplete((now, failure) -> instance = now);
     }
 
-    /** The elements that it knows. */
+    /** The elements in the local copy. */
     synchronized List<Object> elements() {
         return List.copyOf(elements);
     }
 
-    /** Revision and element of each change that came. */
+    /** The revision and element of each watch event received. */
     synchronized List<Object> events() {
         return List.copyOf(events);
     }
 
-    /** Version and content of each change of the configuration that came. */
+    /** The version and content of each configuration update received. */
     synchronized List<Object> versions() {
         return List.copyOf(versions);
     }
 
-    /** Ports by node of the instances that it knows. */
+    /** The port of each known instance, by node. */
     synchronized Map<String, Integer> instances() {
         return new TreeMap<>(instances);
     }
 
-    /** How often it was told to begin anew. */
+    /** The number of snapshots that the watch has started. */
     synchronized long snapshots() {
         return snapshots;
     }
 
-    /** What the configuration says now; empty if there is none. */
+    /** The current content of the configuration entry, or an empty string. */
     String content() {
         return config.version(ENTRY).map(version -> version.text()).orElse("");
     }
@@ -166,7 +167,7 @@ final class Application implements AutoCloseable {
             }
         }
 
-        /** To be told of the end is enough to begin anew. */
+        /** Starts a new watch. Closing a watch is acceptable as long as the application is notified. */
         @Override
         public void onClosed(@Nullable StoreException cause) {
             boolean again;

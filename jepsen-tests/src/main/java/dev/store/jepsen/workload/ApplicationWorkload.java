@@ -25,8 +25,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Programs that use all of the Java client and live through everything that is done to the cluster, restores included. At the
- * end each must know all that there is: who misses something without being told waits for it in vain.
+ * The {@code application} workload: applications that use all features of the Java client and keep running through
+ * every fault, including restores. At the end each must converge on the cluster's state, so a silently missed update
+ * causes a timeout.
  */
 public final class ApplicationWorkload extends ClientsWorkload {
     private static final int APPLICATIONS = 4;
@@ -39,7 +40,7 @@ public final class ApplicationWorkload extends ClientsWorkload {
     private final AtomicInteger next = new AtomicInteger();
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicInteger ports = new AtomicInteger(1_000);
-    /** By application: the port that it registered last. */
+    /** The port that each application registered last. */
     private final TreeMap<String, Integer> registered = new TreeMap<>();
 
     private final Clients owners = new Clients();
@@ -88,18 +89,18 @@ public final class ApplicationWorkload extends ClientsWorkload {
     public void finish() {
         StoreCalls calls = new StoreCalls(recorder);
         for (Application application : applications) {
-            Await.until(TOLD, "a last call of each kind by " + application.name(), () -> add(application, calls)
+            Await.until(TOLD, "the final write by " + application.name(), () -> add(application, calls)
                     .isPresent());
-            Await.until(TOLD, "a last publication by " + application.name(), () -> publish(application, calls)
+            Await.until(TOLD, "the final publication by " + application.name(), () -> publish(application, calls)
                     .isPresent());
-            Await.until(TOLD, "a last registration by " + application.name(), () -> register(application, calls));
+            Await.until(TOLD, "the final registration by " + application.name(), () -> register(application, calls));
         }
         Application asked = applications.get(0);
-        List<Object> elements = Await.answer(TOLD, "a last read", () -> read(asked, calls));
+        List<Object> elements = Await.answer(TOLD, "the final read", () -> read(asked, calls));
         String content = asked.store().config().get(Application.ENTRY).join().text();
         for (Application application : applications) {
             String name = application.name();
-            // A write whose answer was lost may still come.
+            // Read the set again on each poll, because a write whose response was lost may still take effect.
             Await.until(TOLD, elements.size() + " elements at " + name, () -> application
                     .elements()
                     .equals(elements(asked)));
@@ -175,7 +176,7 @@ public final class ApplicationWorkload extends ClientsWorkload {
                         null, Map.of("version", published.first().version(), "revision", published.revision())));
     }
 
-    /** What comes of a lost answer is settled by the next time. */
+    /** Registers a new port. If the outcome is unknown, the next registration settles it. */
     private boolean register(Application application, StoreCalls calls) {
         int port = ports.incrementAndGet();
         boolean done = calls.call(
@@ -191,7 +192,7 @@ public final class ApplicationWorkload extends ClientsWorkload {
         return done;
     }
 
-    /** Holds the lock for a while, and asks meanwhile whether it still does. */
+    /** Holds the lock for a while, and periodically verifies that it still holds it. */
     private void own(Application application, StoreCalls calls, Random mine) {
         Map<String, Object> key = Map.of("key", LOCK);
         Optional<HeldLock> granted = calls.call(

@@ -24,9 +24,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Transfers between accounts, and reads of all balances, now and as they were. */
+/**
+ * The {@code bank} workload: transfers between accounts, and reads of all balances at the current and at past
+ * revisions.
+ */
 public final class BankWorkload extends ClientsWorkload {
-    /** What all accounts hold together. */
+    /** The sum of all balances. */
     public static final long TOTAL = 800;
 
     private static final String PREFIX = "bank/";
@@ -49,7 +52,7 @@ public final class BankWorkload extends ClientsWorkload {
         }
         first = Await.answer(
                 Await.PATIENCE,
-                "the accounts",
+                "the creation of the accounts",
                 () -> java.util.Optional.of(nodes.get(0)
                         .client()
                         .kv(Caller.DEADLINE)
@@ -126,7 +129,7 @@ public final class BankWorkload extends ClientsWorkload {
         KeyValue target = entries.get(to);
         long left = balance(source) - amount;
         if (left < 0) {
-            return Caller.Answer.refused("not enough money");
+            return Caller.Answer.refused("insufficient funds");
         }
         Txn txn = Txn.newBuilder()
                 .addCompares(unchanged(source))
@@ -138,7 +141,7 @@ public final class BankWorkload extends ClientsWorkload {
                 .txn(TxnRequest.newBuilder().setTxn(txn).build());
         return response.getResult().getSucceeded()
                 ? Caller.Answer.at(null, response.getHeader().getRevision())
-                : Caller.Answer.refused("something was changed meanwhile");
+                : Caller.Answer.refused("conflict with a concurrent write");
     }
 
     private static Compare unchanged(KeyValue entry) {

@@ -19,12 +19,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process of a history that sends each call to a random node, healthy or not, and never repeats one by itself. What
- * the error code says of the outcome decides between {@code fail} and {@code info}. Used by one thread.
+ * A logical process that sends each request to a random node, healthy or not, and never retries. The error code decides
+ * whether a failure is recorded as {@code fail} or {@code info}. Not thread-safe.
  */
 final class Caller {
     static final Duration DEADLINE = Duration.ofSeconds(2);
-    /** As clients do: a cluster without a leader is not kept from finding one. */
+    /** The backoff after a failure. As with real clients, it avoids flooding a cluster that is electing a leader. */
     private static final Duration AFTER_FAILURE = Duration.ofMillis(50);
 
     private final List<Node> nodes;
@@ -38,11 +38,11 @@ final class Caller {
     }
 
     /**
-     * What came back.
+     * The result of a request, as it is recorded in the history.
      *
-     * @param value the answer
-     * @param facts more about it
-     * @param refusal why nothing was changed, or null if it was done
+     * @param value the returned value
+     * @param facts additional fields
+     * @param refusal the reason why the request had no effect, or null if it succeeded
      */
     record Answer(
             @Nullable Object value,
@@ -65,13 +65,13 @@ final class Caller {
         return nodes.get(random.nextInt(nodes.size()));
     }
 
-    /** A call that changes something; empty if it was refused or its outcome is unknown. */
+    /** Sends a write. Returns empty if it failed or its outcome is unknown. */
     Optional<Answer> change(
             String f, @Nullable Object argument, Map<String, Object> facts, Function<NodeClient, Answer> send) {
         return call(f, argument, facts, false, send);
     }
 
-    /** A call that only looks; empty without an answer. */
+    /** Sends a read. Returns empty if it failed. */
     Optional<Answer> look(
             String f, @Nullable Object argument, Map<String, Object> facts, Function<NodeClient, Answer> send) {
         return call(f, argument, facts, true, send);

@@ -10,20 +10,20 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Threads that do one thing again and again until they are told to stop. */
+/** A group of threads that each repeat one step until the group is closed. */
 final class Clients implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private volatile boolean stopped;
 
     /**
-     * Starts clients.
+     * Starts client threads.
      *
-     * @param name of their threads
-     * @param count how many
-     * @param pause between two turns of one client
-     * @param seeds for a random number generator of each client's own
-     * @param client makes the turn of a client
+     * @param name the prefix of the thread names
+     * @param count the number of clients
+     * @param pause the pause between two steps of a client
+     * @param seeds supplies the seed of each client's random number generator
+     * @param client creates a client's step
      */
     void start(String name, int count, Duration pause, Random seeds, Function<Random, Runnable> client) {
         for (int i = 0; i < count; i++) {
@@ -39,7 +39,7 @@ final class Clients implements AutoCloseable {
         return stopped;
     }
 
-    /** Lets every client finish its turn; throws what one of them failed with. */
+    /** Waits for every client to finish its current step, and rethrows the first failure of any client. */
     @Override
     public void close() {
         stopped = true;
@@ -50,7 +50,7 @@ final class Clients implements AutoCloseable {
                 Thread.currentThread().interrupt();
             }
             if (thread.isAlive()) {
-                throw new RigException(thread.getName() + " did not end within " + Await.PATIENCE);
+                throw new RigException(thread.getName() + " did not stop within " + Await.PATIENCE);
             }
         }
         Throwable thrown = failure.get();

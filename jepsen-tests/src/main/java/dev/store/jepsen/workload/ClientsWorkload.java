@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.Function;
 
-/** A workload of equal clients, each with random choices of its own, that take turns until they are told to stop. */
+/**
+ * The base class of workloads with identical clients. Each client has its own random number generator, and repeats one
+ * step until the workload stops.
+ */
 abstract class ClientsWorkload implements Workload {
     final List<Node> nodes;
     final Recorder recorder;
@@ -19,11 +22,11 @@ abstract class ClientsWorkload implements Workload {
     private final Clients clients = new Clients();
 
     /**
-     * Its clients.
+     * The configuration of a workload's clients.
      *
-     * @param name of their threads
-     * @param clients how many
-     * @param pause between two turns of one client
+     * @param name the prefix of their thread names
+     * @param clients the number of clients
+     * @param pause the pause between two steps of a client
      */
     record Crowd(String name, int clients, Duration pause) {
         static Crowd of(String name, int clients, int pauseMs) {
@@ -38,7 +41,7 @@ abstract class ClientsWorkload implements Workload {
         this.crowd = crowd;
     }
 
-    /** Makes the turn of a client, which is then taken again and again. */
+    /** Creates the step that one client repeats. */
     abstract Runnable client(Random mine);
 
     @Override
@@ -51,7 +54,7 @@ abstract class ClientsWorkload implements Workload {
         clients.close();
     }
 
-    /** Whether clients are to end their turns. */
+    /** Whether the workload is stopping, so that clients should cut their steps short. */
     final boolean stopped() {
         return clients.stopped();
     }
@@ -60,11 +63,11 @@ abstract class ClientsWorkload implements Workload {
         return new Caller(nodes, recorder, mine);
     }
 
-    /** Reads as often as there are nodes, each time until it succeeds. */
+    /** Performs the final reads: as many as there are nodes, each retried until it succeeds. */
     final void lastReads(String f, Function<NodeClient, Caller.Answer> read) {
         Caller caller = newCaller(random);
         for (int i = 0; i < nodes.size(); i++) {
-            Await.until(Await.PATIENCE, "a last " + f, () -> caller.look(f, null, Map.of(), read)
+            Await.until(Await.PATIENCE, "a final " + f, () -> caller.look(f, null, Map.of(), read)
                     .isPresent());
         }
     }

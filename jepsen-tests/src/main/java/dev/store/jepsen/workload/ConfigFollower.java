@@ -8,7 +8,7 @@ import dev.store.api.error.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A subscriber of one configuration entry, which writes down what it is given. */
+/** A subscriber of one configuration entry that records every update. */
 final class ConfigFollower implements ConfigListener, AutoCloseable {
     private final List<Object> seen = new ArrayList<>();
     private final ConfigSubscriber subscriber;
@@ -30,17 +30,17 @@ final class ConfigFollower implements ConfigListener, AutoCloseable {
         interruptions++;
     }
 
-    /** The version that came last; 0 before the first. */
+    /** The last version received, or 0 before the first. */
     synchronized long version() {
         return version;
     }
 
-    /** Kind, version and content of all that came. */
+    /** The kind, version and content of each update received. */
     synchronized List<Object> seen() {
         return List.copyOf(seen);
     }
 
-    /** How often it lost its member. */
+    /** The number of times that the subscription lost its connection. */
     synchronized long interruptions() {
         return interruptions;
     }

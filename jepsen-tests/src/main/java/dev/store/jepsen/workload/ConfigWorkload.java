@@ -16,7 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
-/** Publications and rollbacks of a few entries, some given up, and subscribers that follow them through everything. */
+/**
+ * The {@code config} workload: publications and rollbacks of a few entries, some of them cancelled, and subscribers
+ * that stay subscribed through all faults.
+ */
 public final class ConfigWorkload extends ClientsWorkload {
     private static final int ENTRIES = 3;
     private static final int CLIENTS = 5;
@@ -60,10 +63,10 @@ public final class ConfigWorkload extends ClientsWorkload {
     @Override
     public void finish() {
         StoreCalls calls = new StoreCalls(recorder);
-        // Behind it nothing comes any more of what was given up.
+        // Publish once more, so that no cancelled request can take effect afterwards.
         for (int entry = 0; entry < ENTRIES; entry++) {
             int last = entry;
-            Await.until(Await.PATIENCE, "a last publication", () -> publish(stores.get(0), calls, last, asked -> asked)
+            Await.until(Await.PATIENCE, "the final publication", () -> publish(stores.get(0), calls, last, asked -> asked)
                     .isPresent());
         }
         for (int i = 0; i < SUBSCRIBERS; i++) {
@@ -116,7 +119,7 @@ public final class ConfigWorkload extends ClientsWorkload {
 
     private Caller.Answer answer(int entry, Published published) {
         if (!published.first().changed()) {
-            return Caller.Answer.refused("nothing differs");
+            return Caller.Answer.refused("content unchanged");
         }
         long version = published.first().version();
         newest[entry].accumulateAndGet(version, Math::max);

@@ -20,7 +20,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Candidates that stand for election through the Java client, lead for a moment and resign or give up before, and observers. */
+/**
+ * The {@code election} workload: candidates campaign through the Java client, and either lead briefly and resign, or
+ * cancel first. Observers record the sequence of leaders.
+ */
 public final class ElectionWorkload extends ClientsWorkload {
     private static final String NAME = "election/leader";
     private static final int CLIENTS = 5;
@@ -63,18 +66,18 @@ public final class ElectionWorkload extends ClientsWorkload {
 
     @Override
     public void finish() {
-        // One more leader, whom all observers must come to see.
+        // Elect one final leader, which all observers must eventually see.
         String owner = "last";
         HeldLock last = Await.answer(
                 Await.PATIENCE,
-                "a last leader",
+                "the final leader",
                 () -> java.util.Optional.of(store().locks()
                         .lock(LockSpec.exclusive(NAME).owner(owner).atMost(Duration.ofSeconds(20)))
                         .join()));
         Recorder.Worker worker = recorder.worker();
         for (int i = 0; i < observations.size(); i++) {
             List<Object> sights = seen.get(i);
-            Await.until(Await.PATIENCE, "the last leader at each observer", () -> {
+            Await.until(Await.PATIENCE, "the final leader at each observer", () -> {
                 synchronized (sights) {
                     return sights.contains(List.of(last.token(), owner));
                 }
@@ -105,7 +108,7 @@ public final class ElectionWorkload extends ClientsWorkload {
                         .ttl(Duration.ofSeconds(3))
                         .atMost(Duration.ofSeconds(3)));
         if (mine.nextInt(4) == 0) {
-            // As a program with a time limit of its own. Whoever gives up may neither lead nor stand in anybody's way.
+            // Simulates an application's own timeout. A candidate that cancels must neither lead nor block others.
             Await.pass(Duration.ofMillis(mine.nextInt(150)));
             asked.cancel(true);
         }
@@ -113,16 +116,16 @@ public final class ElectionWorkload extends ClientsWorkload {
         try {
             held = asked.join();
         } catch (CancellationException e) {
-            worker.info("given up", Map.of());
+            worker.info("cancelled", Map.of());
             return;
         } catch (CompletionException e) {
             worker.info(String.valueOf(GrpcErrors.fromGrpc(e).getMessage()), Map.of());
             return;
         }
-        // What it is told of the loss of its lease it is told in time; until then it leads.
+        // The client reports the loss of a lease in time, so the candidate is the leader until that report.
         boolean lost = held.lost().isDone();
         if (lost) {
-            worker.info("lost at once", Map.of());
+            worker.info("lost immediately", Map.of());
             held.close();
             return;
         }

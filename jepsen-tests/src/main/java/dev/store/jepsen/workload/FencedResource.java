@@ -1,16 +1,18 @@
 package dev.store.jepsen.workload;
 
-/** Something outside of the store that a lock protects: it refuses a token lower than the greatest it has seen. */
+/**
+ * An external resource that a lock protects. It rejects any fencing token that is lower than the highest it has seen.
+ */
 final class FencedResource {
     private long greatest;
     private long count;
 
-    /** The count, or -1 if the token is too old. */
+    /** Returns the count, or -1 if the token is stale. */
     synchronized long read(long token) {
         return admits(token) ? count : -1;
     }
 
-    /** Sets the count; false if the token is too old. */
+    /** Sets the count. Returns false if the token is stale. */
     synchronized boolean write(long token, long next) {
         if (!admits(token)) {
             return false;

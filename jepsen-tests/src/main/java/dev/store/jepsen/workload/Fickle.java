@@ -14,11 +14,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
-/** What programs do that change their minds: they end what they have asked for, in one way or another, and leave nothing behind. */
+/** Cancels or times out client requests at random, and checks that the abandoned requests leave nothing behind. */
 final class Fickle {
     private Fickle() {}
 
-    /** Gives one in so many calls up, perhaps in the moment of its answer. */
+    /** Abandons one in {@code oneIn} requests, possibly just as its response arrives. */
     static <T> CompletableFuture<T> perhaps(int oneIn, CompletableFuture<T> asked, Random mine) {
         if (mine.nextInt(oneIn) > 0) {
             return asked;
@@ -31,7 +31,7 @@ final class Fickle {
         return asked;
     }
 
-    /** What was asked for; empty if it was given up, refused or not known. */
+    /** Waits for a result. Returns empty if the request was cancelled or failed. */
     static <T> Optional<T> answer(CompletableFuture<T> asked) {
         try {
             return Optional.of(asked.join());
@@ -40,7 +40,10 @@ final class Fickle {
         }
     }
 
-    /** Waits until nobody is at any of the locks, while the leases of the programs go on, so that their end mends nothing. */
+    /**
+     * Waits until none of the locks has a holder or waiter. The clients' leases are kept alive meanwhile, so that their
+     * expiry cannot hide a leaked lock.
+     */
     static void awaitNobody(List<StoreClient> stores, List<String> locks, Duration ttl, Duration patience) {
         List<HeldLock> kept = stores.stream()
                 .map(store -> Await.answer(
@@ -50,7 +53,7 @@ final class Fickle {
                                 .lock(LockSpec.shared("fickle/kept").ttl(ttl)))))
                 .toList();
         for (String name : locks) {
-            Await.until(patience, "nobody at " + name, () -> answer(
+            Await.until(patience, "the release of " + name, () -> answer(
                             stores.get(0).locks().describe(name))
                     .filter(Fickle::isFree)
                     .isPresent());

@@ -34,8 +34,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process of a history that reads and writes keys, each call at a node of its choice and never repeated by itself.
- * What the error code says of the outcome decides between {@code fail} and {@code info}. Used by one thread.
+ * A logical process that reads and writes keys at the node that the caller chooses, without automatic retries. The
+ * error code decides whether a failure is recorded as {@code fail} or {@code info}. Not thread-safe.
  */
 public final class KvProcess {
     private final Recorder.Worker worker;
@@ -43,36 +43,33 @@ public final class KvProcess {
     private final long clientId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     private long sequence;
 
-    /** A process whose calls wait so long for an answer. */
+    /** Creates a process whose requests have this deadline. */
     public KvProcess(Recorder recorder, Duration deadline) {
         this.worker = recorder.worker();
         this.deadline = deadline;
     }
 
-    /** Linearizable read; the revision of the answer if there was one. */
+    /** A linearizable read. Returns the revision of the response, if there was one. */
     public Optional<Long> read(Node node, String key) {
         return read("read", ReadConsistency.READ_CONSISTENCY_LINEARIZABLE, node, key);
     }
 
-    /** Serializable read. */
+    /** A serializable read. */
     public Optional<Long> localRead(Node node, String key) {
         return read("local-read", ReadConsistency.READ_CONSISTENCY_SERIALIZABLE, node, key);
     }
 
-    /** Puts a value; the revision if it was acknowledged. */
+    /** Puts a value. Returns the revision if the write was acknowledged. */
     public Optional<Long> write(Node node, String key, String value) {
         return put("write", node, key, value, null);
     }
 
-    /**
-     * Puts a value again and again until it is acknowledged, which may take an election; each attempt is a call of its
-     * own.
-     */
+    /** Retries a put until it is acknowledged, for example across an election. Each attempt is a separate operation. */
     public long writeUntilAcknowledged(Node node, String key, String value) {
         return Await.answer(Await.PATIENCE, "an acknowledged put at " + node, () -> write(node, key, value));
     }
 
-    /** Deletes the key; the revision if it was acknowledged. */
+    /** Deletes a key. Returns the revision if the deletion was acknowledged. */
     public Optional<Long> delete(Node node, String key) {
         DeleteRequest request = DeleteRequest.newBuilder()
                 .setDelete(Delete.newBuilder().setKeys(KeySelector.newBuilder().setKey(bytes(key))))
@@ -83,7 +80,7 @@ public final class KvProcess {
         });
     }
 
-    /** Puts a value if the present one is as expected; the revision if it was acknowledged and the compare held. */
+    /** Compare-and-set. Returns the revision if the write was acknowledged and the comparison succeeded. */
     public Optional<Long> cas(Node node, String key, String expected, String value) {
         TxnRequest request = TxnRequest.newBuilder()
                 .setTxn(Txn.newBuilder()
@@ -104,11 +101,11 @@ public final class KvProcess {
     }
 
     /**
-     * Puts a value under one operation id at node after node until it is acknowledged: each attempt is a call
-     * {@code once} of its own.
+     * Retries a put with the same operation id at one node after another until it is acknowledged. Each attempt is
+     * recorded as a separate {@code once} operation.
      *
-     * @param nodes where to try, in order, beginning again at the end; asked anew each time
-     * @return the revision, or empty if all attempts ended without an acknowledgement
+     * @param nodes the nodes to try, in round-robin order
+     * @return the revision, or empty if no attempt was acknowledged
      */
     public Optional<Long> once(List<Node> nodes, String key, String value, int attempts) {
         OperationId operation = OperationId.newBuilder()
@@ -124,7 +121,7 @@ public final class KvProcess {
         return Optional.empty();
     }
 
-    /** Sends the last operation of {@link #once} again, as a client does that missed the answer. */
+    /** Sends the last operation of {@link #once} again, like a client that missed the response. */
     public Optional<Long> again(Node node, String key, String value) {
         OperationId operation = OperationId.newBuilder()
                 .setClientId(clientId)

@@ -26,7 +26,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The owner of one lease with one key, and the observer of its end. Used by one thread. */
+/** A logical process that owns a lease with one attached key, and observes the lease's expiry. Not thread-safe. */
 public final class LeaseProcess {
     private static final Duration CALL = Duration.ofSeconds(10);
 
@@ -37,7 +37,7 @@ public final class LeaseProcess {
     private long leaseId;
     private long attached;
 
-    /** An owner that will attach this key. */
+    /** Creates an owner that will attach this key. */
     public LeaseProcess(Recorder recorder, String key) {
         this.worker = recorder.worker();
         this.observer = recorder.worker();
@@ -45,12 +45,12 @@ public final class LeaseProcess {
         this.name = key;
     }
 
-    /** The key attached. */
+    /** The attached key. */
     public String key() {
         return name;
     }
 
-    /** Grants the lease and attaches the key to it; fails loudly if it cannot. */
+    /** Grants the lease and attaches the key. Throws if either request fails. */
     public void grant(Node node, long ttlMs) {
         worker.invoke("lease-grant", ttlMs, Map.of("key", name, "node", node.name()));
         leaseId = node.client()
@@ -68,7 +68,7 @@ public final class LeaseProcess {
         worker.ok(leaseId, Map.of("revision", revision));
     }
 
-    /** Grants the lease and attaches the key; whether both were acknowledged. */
+    /** Grants the lease and attaches the key. Returns whether both requests were acknowledged. */
     public boolean tryGrant(Node node, long ttlMs) {
         worker.invoke("lease-grant", ttlMs, Map.of("key", name, "node", node.name()));
         try {
@@ -103,7 +103,9 @@ public final class LeaseProcess {
         return leaseId != 0;
     }
 
-    /** Whether the lease and its key are gone for a node that had seen them; empty without an answer. */
+    /**
+     * Whether the lease and its key are gone on a node that has applied their creation. Empty if the request failed.
+     */
     public Optional<Boolean> isGone(Node node) {
         try {
             if (attached > 0) {
@@ -122,10 +124,10 @@ public final class LeaseProcess {
         }
     }
 
-    /** Asks nodes in turn until one says that the lease has ended; writes down when that was. */
+    /** Polls nodes until one reports that the lease has expired, and records the time. */
     public void awaitGone(java.util.function.Supplier<Node> nodes, Duration limit) {
         observer.invoke("lease-gone", null, Map.of("key", name));
-        Await.until(limit, "the end of the lease of " + name, () -> isGone(nodes.get())
+        Await.until(limit, "the expiry of the lease of " + name, () -> isGone(nodes.get())
                 .orElse(false));
         observer.ok(null, Map.of());
     }
@@ -140,7 +142,9 @@ public final class LeaseProcess {
         }
     }
 
-    /** Keeps it alive once; the acknowledged time to live in ms, 0 if the lease is gone, or empty without an answer. */
+    /**
+     * Sends one keepalive. Returns the acknowledged TTL in ms, 0 if the lease is gone, or empty if the request failed.
+     */
     public Optional<Long> keepAlive(Node node, Duration limit) {
         worker.invoke("lease-keepalive", null, Map.of("key", name, "node", node.name()));
         CompletableFuture<Long> answer = new CompletableFuture<>();
@@ -165,7 +169,7 @@ public final class LeaseProcess {
         }
     }
 
-    /** Remaining time as the leader knows it, in ms. */
+    /** The remaining TTL in ms, according to the leader. */
     public long remainingMs(Node node) {
         return node.client()
                 .lease(CALL)
@@ -174,7 +178,7 @@ public final class LeaseProcess {
                 .getRemainingMs();
     }
 
-    /** Whether a node sees the key. */
+    /** Whether the key exists in a serializable read at a node. */
     public boolean isThere(Node node) {
         GetRequest request = GetRequest.newBuilder()
                 .setKey(key)
@@ -183,10 +187,10 @@ public final class LeaseProcess {
         return node.client().kv(CALL).get(request).hasEntry();
     }
 
-    /** Waits until a node no longer sees the key, and writes down when that was. */
+    /** Waits until the key is gone on a node, and records the time. */
     public void awaitGone(Node node, Duration limit) {
         observer.invoke("lease-gone", null, Map.of("key", name, "node", node.name()));
-        Await.until(limit, "the end of the lease of " + name + " at " + node, () -> !isThere(node));
+        Await.until(limit, "the expiry of the lease of " + name + " at " + node, () -> !isThere(node));
         observer.ok(null, Map.of("node", node.name()));
     }
 
@@ -204,7 +208,7 @@ public final class LeaseProcess {
         @Override
         public void onCompleted() {
             answer.completeExceptionally(
-                    io.grpc.Status.UNAVAILABLE.withDescription("stream ended").asRuntimeException());
+                    io.grpc.Status.UNAVAILABLE.withDescription("stream closed").asRuntimeException());
         }
     }
 }

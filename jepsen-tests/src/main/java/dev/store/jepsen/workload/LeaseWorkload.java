@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Owners of leases that keep them alive for a while, and see them end. */
+/** The {@code lease} workload: clients keep leases alive for a while, and then wait for them to expire. */
 public final class LeaseWorkload extends ClientsWorkload {
     private static final int CLIENTS = 16;
     private static final Duration KEEPALIVE = Duration.ofSeconds(2);

@@ -19,8 +19,8 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A program that locks, works and unlocks, with a client of its own. Now and then it gives a wait up, works on although its lock
- * is lost, loses its lease while it waits, or ends without giving the lock back.
+ * A simulated application that locks, works and unlocks, with its own Java client. At random it cancels a wait, keeps
+ * working after losing the lock, loses its lease while waiting, or dies without unlocking.
  */
 final class LockOwner implements AutoCloseable {
     static final Duration TTL = Duration.ofSeconds(2);
@@ -32,10 +32,14 @@ final class LockOwner implements AutoCloseable {
     private final Random mine;
     private final Map<String, FencedResource> resources;
     private volatile StoreClient store;
-    /** The lease whose end is seen in the timeline, by a key that ends with it. */
+    /** The lease that has a marker key attached. The key's deletion shows the lease's expiry in the timeline. */
     private long marked;
 
-    /** @param resources by lock, what it protects outside of the store */
+    /**
+     * Creates an owner.
+     *
+     * @param resources the external resource that each lock protects
+     */
     LockOwner(Fronts fronts, Recorder recorder, Random mine, Map<String, FencedResource> resources) {
         this.fronts = fronts;
         this.recorder = recorder;
@@ -54,7 +58,7 @@ final class LockOwner implements AutoCloseable {
         store.close();
     }
 
-    /** Asks once, and works if it gets the lock. */
+    /** Requests the lock once, and works if it is granted. */
     void turn(LockSpec spec, String name, boolean alone) {
         if (mine.nextInt(30) == 0) {
             loseLeaseWhileWaiting(spec, name);
@@ -75,7 +79,8 @@ final class LockOwner implements AutoCloseable {
         mark(name, held.leaseId());
         boolean dies = mine.nextInt(20) == 0;
         if (dies) {
-            // Its lease is not renewed any more; what the program does from now on comes too late, or is fenced off.
+            // The lease is no longer renewed. Later writes must either still be under the lock or be rejected by
+            // fencing.
             lost(held);
             replaceClient();
         }
@@ -127,7 +132,7 @@ final class LockOwner implements AutoCloseable {
     }
 
     private Caller.Answer granted(HeldLock held) {
-        // Nobody else calls through this client, so this is the revision at which it was granted.
+        // No other thread uses this client, so its last revision is the revision of the grant.
         Map<String, Object> facts = new HashMap<>(Map.of("token", held.token(), "revision", store.lastRevision()));
         if (held.leaseId() == marked) {
             facts.put("mark", markOf(held.name(), marked));
@@ -158,7 +163,7 @@ final class LockOwner implements AutoCloseable {
         }
     }
 
-    /** Counts on by one, in the store and outside of it, as if it were alone. */
+    /** Increments the counter in Store and the external one, assuming exclusive access. */
     private void work(HeldLock held, boolean dies) {
         String name = held.name();
         String counter = name + "/count";
@@ -191,7 +196,7 @@ final class LockOwner implements AutoCloseable {
                     () -> resource.write(held.token(), outside + 1)
                             ? CompletableFuture.completedFuture(held)
                             : CompletableFuture.failedFuture(
-                                    new StoreException(ErrorCode.LOCK_NOT_HELD, "an older token")),
+                                    new StoreException(ErrorCode.LOCK_NOT_HELD, "stale fencing token")),
                     done -> Caller.Answer.of(null, Map.of()));
         }
     }

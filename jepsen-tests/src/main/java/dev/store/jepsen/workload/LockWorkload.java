@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
 /**
- * Programs that lock, work and unlock, give up, and die. What they protect is a counter in the store, guarded by their tokens, and
- * one outside of it. In the end nobody is left at the locks.
+ * The {@code lock} and {@code semaphore} workloads: applications lock, work and unlock, and sometimes cancel or die.
+ * Fencing tokens guard a counter in Store and an external one. At the end, no lock may have a holder or a waiter.
  */
 public final class LockWorkload extends ClientsWorkload {
     private static final int CLIENTS = 8;
@@ -26,7 +26,7 @@ public final class LockWorkload extends ClientsWorkload {
     private final List<LockOwner> owners = new ArrayList<>();
     private final Map<String, FencedResource> resources = new ConcurrentHashMap<>();
 
-    /** Locks that so many may hold at a time. */
+    /** Creates the workload for locks with this maximum number of concurrent holders. */
     public LockWorkload(List<Node> nodes, Recorder recorder, Random random, int permits) {
         super(nodes, recorder, random, Crowd.of("lock", CLIENTS, 5));
         this.permits = permits;

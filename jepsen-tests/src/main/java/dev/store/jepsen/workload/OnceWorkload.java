@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Writes that are sent again and again under one operation id, to one node after the other, also after their answer. */
+/**
+ * The {@code once} workload: writes that are retried with the same operation id at different nodes, sometimes even
+ * after they were acknowledged.
+ */
 public final class OnceWorkload extends ClientsWorkload {
     private static final int CLIENTS = 6;
     private static final int ATTEMPTS = 6;

@@ -27,15 +27,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Many clients that want little: each has a connection of its own and watches a key of its own, which changes now and then.
- * Whatever is done to the cluster, each comes to know the last change of its key, and is never taken back.
+ * Many mostly idle clients, for {@code --clients}. Each has its own connection and watches its own key, which changes
+ * occasionally. Despite all faults, each must eventually see the last change of its key, and never go back in time.
  */
 public final class Population implements AutoCloseable {
     private static final String PREFIX = "population/";
     private static final Duration CALL = Duration.ofSeconds(5);
     private static final Duration EVERY = Duration.ofMillis(20);
     private static final int RETRY_MS = 500;
-    /** So many connect at a time when a node is gone: each waits for an answer. */
+    /**
+     * The number of clients that connect concurrently after a node fails. Each blocks a thread until it gets a
+     * response.
+     */
     private static final int CONNECTING = 16;
 
     private final List<Node> nodes;
@@ -44,7 +47,7 @@ public final class Population implements AutoCloseable {
     private final ScheduledExecutorService connectors =
             Executors.newScheduledThreadPool(CONNECTING, new DefaultThreadFactory("population", true));
 
-    /** So many, spread over the nodes. */
+    /** Creates this many clients, spread over the nodes. */
     public Population(List<Node> nodes, int size) {
         this.nodes = nodes;
         for (int i = 0; i < size; i++) {
@@ -52,7 +55,7 @@ public final class Population implements AutoCloseable {
         }
     }
 
-    /** Changes their keys from now on, one after the other. */
+    /** Connects the clients, and starts writing their keys one at a time. */
     public void start(Random random) {
         all.forEach(Inhabitant::connect);
         if (!all.isEmpty()) {
@@ -63,12 +66,12 @@ public final class Population implements AutoCloseable {
         }
     }
 
-    /** Ends the changes with one of each key, and waits until each client has been told of that. */
+    /** Writes each key one final time, and waits until every client has seen that write. */
     public void finish(Duration limit) {
         writers.close();
         for (Inhabitant one : all) {
             Node node = nodes.get(one.number % nodes.size());
-            Await.until(limit, "a last change for " + one, () -> change(one, node));
+            Await.until(limit, "the final write for " + one, () -> change(one, node));
         }
         for (Inhabitant one : all) {
             Await.until(limit, "revision " + one.wanted + " at " + one, one::isUpToDate);
@@ -92,7 +95,7 @@ public final class Population implements AutoCloseable {
                     .getRevision());
             return true;
         } catch (StatusRuntimeException e) {
-            // It may have been put or not: nobody is to wait for it.
+            // The outcome is unknown, so the client must not wait for this write.
             return false;
         }
     }
@@ -122,7 +125,7 @@ public final class Population implements AutoCloseable {
             Node node = nodes.get((number + connections) % nodes.size());
             client = node.connect();
             try {
-                // History may have been forgotten since: what is there now says what was missed.
+                // The MVCC history may have been compacted, so read the current value to catch up.
                 GetResponse now =
                         client.kv(CALL).get(GetRequest.newBuilder().setKey(key).build());
                 seen = Math.max(seen, now.getEntry().getModRevision());
@@ -139,7 +142,10 @@ public final class Population implements AutoCloseable {
             }
         }
 
-        /** Connects anew, once for each connection: closing one ends its streams, which is no reason for another. */
+        /**
+         * Reconnects, at most once per connection: closing a connection fails its streams, which must not reconnect
+         * again.
+         */
         private synchronized void again(int connection) {
             if (!closed && connection == connections) {
                 connections++;
@@ -153,7 +159,7 @@ public final class Population implements AutoCloseable {
 
         synchronized boolean isUpToDate() {
             if (backwards) {
-                throw new RigException(this + " was told of a change after a later one");
+                throw new RigException(this + " received events out of order");
             }
             return seen >= wanted;
         }
@@ -181,7 +187,7 @@ public final class Population implements AutoCloseable {
 
         @Override
         public String toString() {
-            return "client " + number + " of the population";
+            return "idle client " + number;
         }
 
         private final class Stream implements StreamObserver<WatchResponse> {

@@ -8,8 +8,8 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Clients that read, write, compare-and-set and delete a few keys, each call at a random node, healthy or not. Their
- * values are unique, so that every change can be traced to who asked for it.
+ * Clients that read, write, compare-and-set and delete a few keys. Each request goes to a random node, healthy or not.
+ * Values are unique, so every change can be traced to its request.
  */
 public final class RegisterTraffic implements AutoCloseable {
     private static final Duration DEADLINE = Duration.ofSeconds(2);
@@ -22,10 +22,10 @@ public final class RegisterTraffic implements AutoCloseable {
     private final Clients clients = new Clients();
 
     /**
-     * Traffic that is not started yet.
+     * Creates the clients without starting them.
      *
-     * @param prefix of its keys
-     * @param keys how many
+     * @param prefix the prefix of the keys
+     * @param keys the number of keys
      */
     public RegisterTraffic(List<Node> nodes, Recorder recorder, String prefix, int keys) {
         this.nodes = List.copyOf(nodes);
@@ -34,7 +34,7 @@ public final class RegisterTraffic implements AutoCloseable {
         this.keys = keys;
     }
 
-    /** Starts clients that pause so long between two calls. */
+    /** Starts clients that pause this long between requests. */
     public void start(int count, Duration pause, Random seeds) {
         clients.start("register", count, pause, seeds, random -> {
             Client client = new Client(random);
@@ -42,7 +42,7 @@ public final class RegisterTraffic implements AutoCloseable {
         });
     }
 
-    /** Lets every client finish the call it is in. */
+    /** Stops the clients, and waits for their requests in flight. */
     @Override
     public void close() {
         clients.close();

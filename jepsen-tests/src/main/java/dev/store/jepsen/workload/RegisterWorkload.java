@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 
-/** Reads, writes, compare-and-sets and deletions of a few keys. */
+/** The {@code register} workload: reads, writes, compare-and-sets and deletions of a few keys. */
 public final class RegisterWorkload implements Workload {
     private static final int KEYS = 8;
     private static final int CLIENTS = 6;

@@ -24,8 +24,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Instances of services that register, live for a while, fall silent, and are seen to be no longer passing. In its history they
- * are leases: registration, the last sign of life, and end. Others are given up while they register, and must not stay.
+ * The {@code registry} workload: service instances register, send heartbeats for a while, stop, and must then become
+ * unhealthy.
+ *
+ * <p>The history records each instance as a lease, with its registration, last heartbeat and expiry. Other
+ * registrations are cancelled while in flight, and must not leave an instance behind.
  */
 public final class RegistryWorkload extends ClientsWorkload {
     private static final int CLIENTS = 16;
@@ -68,7 +71,8 @@ public final class RegistryWorkload extends ClientsWorkload {
         StoreClient store = store(mine);
         String id = "i" + numbers.incrementAndGet();
         long ttl = 1_500L + mine.nextInt(2_000);
-        // Each its own service: of a service that loses most instances at once the last are protected.
+        // Use one service per instance. Protection keeps the last instances of a service that loses most of them at
+        // once.
         String service = "service-" + id;
         Registration registration = Registration.of(service, "machine", id)
                 .address("10.0.0.1")
@@ -78,16 +82,16 @@ public final class RegistryWorkload extends ClientsWorkload {
         if (register("lease-grant", store, registration, ttl, calls, facts).isEmpty()) {
             return;
         }
-        // The client keeps it alive.
+        // The client sends heartbeats meanwhile.
         Await.pass(Duration.ofMillis(mine.nextInt((int) (2 * ttl))));
-        // Registered anew, so that its last sign of life is in the history.
+        // Register again, so that the time of the last renewal is in the history.
         RegisteredInstance last = Await.answer(
                 Await.PATIENCE,
-                "a last sign of life of instance " + id,
+                "the final renewal of instance " + id,
                 () -> register("lease-keepalive", store, registration, ttl, calls, facts));
         last.letGo();
         observer.invoke("lease-gone", null, facts);
-        Await.until(Await.PATIENCE, "the end of instance " + id, () -> !passes(store(mine), service));
+        Await.until(Await.PATIENCE, "the expiry of instance " + id, () -> !passes(store(mine), service));
         observer.ok(null, Map.of());
         Optional<Boolean> unused =
                 calls.call("deregister", null, Map.of(), last::deregister, found -> Caller.Answer.of(found, Map.of()));
@@ -111,24 +115,24 @@ public final class RegistryWorkload extends ClientsWorkload {
                 .orElse(true);
     }
 
-    /** What nobody keeps alive would stay for ever. */
+    /** Registers an instance and cancels the request. The instance is persistent, so a leak would never expire. */
     private void hesitate(StoreClient store, Random mine) {
         String id = "g" + numbers.incrementAndGet();
         Registration registration =
                 Registration.of(GIVEN_UP, "machine", id).address("10.0.0.1").persistent();
         CompletableFuture<RegisteredInstance> asked =
                 Fickle.perhaps(1, store.services().register(registration), mine);
-        // Those that were too late for that are deregistered in the end.
+        // Registrations that completed before the cancellation are deregistered at the end.
         Fickle.answer(asked).ifPresent(unwanted::add);
         Throwable failure = asked.handle((done, thrown) -> thrown).join();
-        endings.put(id, failure == null ? "answered" : failure.toString());
+        endings.put(id, failure == null ? "succeeded" : failure.toString());
         if (failure instanceof StoreException told && told.code().outcome() == ErrorCode.Outcome.UNKNOWN) {
-            // It failed before it was given up, and the program was told that it may have taken effect.
+            // The request failed before the cancellation, and the error said that it may have taken effect.
             doubtful.add(id);
         }
     }
 
-    /** Those that are registered, each with how its call ended; empty if the cluster does not answer. */
+    /** The remaining instances, each with the outcome of its registration request. Empty if the query fails. */
     private Optional<List<String>> left() {
         return Fickle.answer(stores[0]
                         .services()
@@ -141,22 +145,22 @@ public final class RegistryWorkload extends ClientsWorkload {
     @Override
     public void finish() {
         for (RegisteredInstance instance : unwanted) {
-            Await.until(Await.PATIENCE, "an answer to deregistering", () -> Fickle.answer(instance.deregister())
+            Await.until(Await.PATIENCE, "a response to a deregistration", () -> Fickle.answer(instance.deregister())
                     .isPresent());
         }
         for (String id : doubtful) {
             Await.answer(
                     Await.PATIENCE,
-                    "an answer to deregistering",
+                    "a response to a deregistration",
                     () -> Fickle.answer(stores[0].services().deregister(GIVEN_UP, "machine", id)));
         }
         try {
             Await.until(
-                    Await.PATIENCE, "no instance whose registration was given up", () -> left().filter(List::isEmpty)
+                    Await.PATIENCE, "the removal of all instances whose registration was cancelled", () -> left().filter(List::isEmpty)
                             .isPresent());
         } catch (RigException e) {
             throw new RigException(
-                    e.getMessage() + "; left: " + left().map(Object::toString).orElse("no answer"), e);
+                    e.getMessage() + "; remaining: " + left().map(Object::toString).orElse("no response"), e);
         }
     }
 

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Unique elements that are added, one key each, and reads of all of them. */
+/** The {@code set} workload: adds unique elements, one key each, and reads the whole set. */
 public final class SetWorkload extends ClientsWorkload {
     private static final String PREFIX = "set/";
     private static final int CLIENTS = 5;
@@ -60,7 +60,9 @@ public final class SetWorkload extends ClientsWorkload {
         });
     }
 
-    /** Facts about a write that was acknowledged just now, including the nodes that have synced it if they can tell. */
+    /**
+     * The history fields of a write that was just acknowledged. With shims, they include the nodes that have synced it.
+     */
     private Map<String, Object> facts(long element, long revision) {
         if (!nodes.stream().allMatch(Node::hasShim)) {
             return Map.of("revision", revision);
@@ -81,7 +83,7 @@ public final class SetWorkload extends ClientsWorkload {
         RangeResponse response = client.kv(Caller.DEADLINE)
                 .range(RangeRequest.newBuilder().setRange(range).build());
         if (response.getResult().getMore()) {
-            return Caller.Answer.refused("more than a page");
+            return Caller.Answer.refused("the set does not fit in one page");
         }
         List<Object> found = new ArrayList<>();
         for (KeyValue entry : response.getResult().getEntriesList()) {

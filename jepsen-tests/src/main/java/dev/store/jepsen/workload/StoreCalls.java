@@ -13,10 +13,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One process of a history that calls through the Java client, which finds a member and repeats by itself. Used by one
- * thread.
- */
+/** A logical process that sends requests through the Java client, with its failover and retries. Not thread-safe. */
 final class StoreCalls {
     private final Recorder.Worker worker;
 
@@ -25,12 +22,12 @@ final class StoreCalls {
     }
 
     /**
-     * Makes a call and writes down what came of it.
+     * Sends a request and records its invocation and completion.
      *
-     * @param facts of its beginning
-     * @param send the call
-     * @param told what its answer is in the history
-     * @return its answer; empty if it was refused or its outcome is unknown
+     * @param facts additional fields of the invocation
+     * @param send sends the request
+     * @param told converts the response to its form in the history
+     * @return the response, or empty if the request failed or its outcome is unknown
      */
     <T> Optional<T> call(
             String f,
@@ -49,7 +46,7 @@ final class StoreCalls {
             }
             return Optional.of(answer);
         } catch (CancellationException e) {
-            worker.info("given up", Map.of());
+            worker.info("cancelled", Map.of());
             return Optional.empty();
         } catch (CompletionException | StoreException e) {
             StoreException error = GrpcErrors.fromGrpc(e);
@@ -63,7 +60,7 @@ final class StoreCalls {
         }
     }
 
-    /** Writes down something that happened without being asked for. */
+    /** Records an event that was not a request, such as a notification. */
     void note(String f, @Nullable Object what, Map<String, Object> facts) {
         worker.invoke(f, what, facts);
         worker.ok(what, Map.of());

@@ -32,8 +32,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watcher that writes down what it sees. When its stream ends it goes on at another node from the last revision seen
- * + 1, as docs/reference/guarantees.md says that anybody may. Safe for use by many threads.
+ * A watcher that records every message. When its stream closes, it resumes at another node from the last seen revision
+ * + 1, as docs/reference/guarantees.md allows. Thread-safe.
  */
 public final class WatchProcess implements AutoCloseable {
     private static final int PROGRESS_MS = 200;
@@ -51,16 +51,16 @@ public final class WatchProcess implements AutoCloseable {
     private long seen;
     private int connections;
     private boolean closed;
-    /** The last things that happened to its connections, for the message if it never sees what it should. */
+    /** The most recent connection events, for the error message if the watcher does not catch up. */
     private final ArrayDeque<String> lately = new ArrayDeque<>();
 
     /**
-     * Starts to watch.
+     * Starts the watcher.
      *
-     * @param name for messages
-     * @param prefix of the keys
-     * @param startRevision first revision wanted, greater than 0
-     * @param where the node to watch at; asked again for each connection
+     * @param name its name, for messages
+     * @param prefix the prefix of the keys to watch
+     * @param startRevision the first revision to watch, greater than 0
+     * @param where chooses the node for each connection
      */
     public WatchProcess(String name, String prefix, long startRevision, Supplier<Node> where) {
         this.name = name;
@@ -71,22 +71,21 @@ public final class WatchProcess implements AutoCloseable {
         connect();
     }
 
-    /** Who this is. */
     public String name() {
         return name;
     }
 
-    /** Prefix of the keys that it watches. */
+    /** The prefix of the watched keys. */
     public String prefix() {
         return prefix;
     }
 
-    /** What was seen so far. */
+    /** The messages received so far. */
     public synchronized List<Sighting> sightings() {
         return List.copyOf(sightings);
     }
 
-    /** All changes seen so far, in the order in which they came. */
+    /** The changes received so far, in order of arrival. */
     public synchronized List<Change> changes() {
         List<Change> changes = new ArrayList<>();
         for (Sighting sighting : sightings) {
@@ -97,17 +96,17 @@ public final class WatchProcess implements AutoCloseable {
         return changes;
     }
 
-    /** How often it had to connect. */
+    /** The number of connections so far. */
     public synchronized int connections() {
         return connections;
     }
 
-    /** Takes nothing for a while, from the next answer on: a consumer that is too slow. */
+    /** Simulates a slow consumer: blocks for this long when the next response arrives. */
     public void stall(Duration time) {
         stall = time;
     }
 
-    /** Breaks the connection, as a network does; it goes on over a new one. */
+    /** Simulates a network failure by cancelling the stream. The watcher then reconnects. */
     public void disconnect() {
         StreamObserver<WatchRequest> stream;
         synchronized (this) {
@@ -119,33 +118,33 @@ public final class WatchProcess implements AutoCloseable {
         }
     }
 
-    /** Up to where everything was seen. */
+    /** The revision up to which all events have been received. */
     public synchronized long seen() {
         return seen;
     }
 
-    /** Writes into a history what was seen, and up to where everything must have been. */
+    /** Writes the received messages to a history, with the revision that the watcher must have reached. */
     public void record(Recorder.Worker worker, long until) {
         worker.invoke("watched", name, Map.of("key", prefix));
         worker.ok(SightingText.write(sightings()), Map.of("until", until, "connections", (long) connections()));
     }
 
     /**
-     * Waits until everything up to a revision was seen, and an answer of the server: one whose start lies beyond that revision
-     * needs to see nothing, but may not have found a node yet that serves it.
+     * Waits until the watcher has reached a revision and has received at least one message. The second condition is for
+     * a watcher that starts beyond that revision: it needs no events, but may not be connected yet.
      */
     public void awaitRevision(long revision, Duration limit) {
         try {
             Await.until(limit, "revision " + revision + " at watcher " + name, () -> {
                 synchronized (this) {
                     if (ended != null) {
-                        throw new RigException("watcher " + name + " was ended by the server: " + ended);
+                        throw new RigException("watcher " + name + " was cancelled by the server: " + ended);
                     }
                     return seen >= revision && !sightings.isEmpty();
                 }
             });
         } catch (RigException e) {
-            // What it has come to by now, not when the waiting began.
+            // Describe the watcher's state now, not when the wait began.
             throw new RigException(e.getMessage() + " (" + this + ")", e);
         }
     }
@@ -160,7 +159,7 @@ public final class WatchProcess implements AutoCloseable {
 
     @Override
     public synchronized String toString() {
-        return name + " has seen up to " + seen + " over " + connections + " connections; at last " + lately;
+        return name + " has seen up to " + seen + " over " + connections + " connections; recent events: " + lately;
     }
 
     private synchronized void note(String what) {
@@ -170,7 +169,7 @@ public final class WatchProcess implements AutoCloseable {
         lately.add(Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + what);
     }
 
-    /** Everything that happened to keys of a prefix, as the history of one node has it. */
+    /** Reads all changes under a prefix from the MVCC history of one node. */
     public static Timeline timeline(Node node, String prefix, long from, long until) {
         try (WatchProcess watcher = new WatchProcess("timeline", prefix, from, () -> node)) {
             watcher.awaitRevision(until, Await.PATIENCE);
@@ -182,7 +181,7 @@ public final class WatchProcess implements AutoCloseable {
         try {
             connect(where.get());
         } catch (RuntimeException e) {
-            // No node to watch at just now.
+            // No node is available right now.
             note("cannot connect: " + e);
             reconnect();
         }
@@ -243,7 +242,9 @@ public final class WatchProcess implements AutoCloseable {
         }
     }
 
-    /** A member that stops in good order says so, and the watch goes on at another one, or at this one later. */
+    /**
+     * Resumes after a retryable cancellation, such as a member's graceful shutdown. Any other cancellation is final.
+     */
     private void canceled(WatchCanceled canceled) {
         boolean goesOn = Arrays.stream(ErrorCode.values())
                 .anyMatch(code -> code.retryable() && code.name().equals(canceled.getReason()));
@@ -267,7 +268,7 @@ public final class WatchProcess implements AutoCloseable {
                 stall = Duration.ZERO;
                 note("stalls for " + pause);
                 Await.pass(pause);
-                note("goes on");
+                note("resumes");
             }
             if (!over.get()) {
                 saw(response);
@@ -288,7 +289,7 @@ public final class WatchProcess implements AutoCloseable {
         }
 
         private void finish(String how) {
-            note("connection " + number + " ends: " + how);
+            note("connection " + number + " closed: " + how);
             if (over.compareAndSet(false, true)) {
                 reconnect();
             }

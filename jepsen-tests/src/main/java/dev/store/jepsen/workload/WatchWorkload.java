@@ -10,8 +10,8 @@ import java.util.Random;
 import java.util.function.Supplier;
 
 /**
- * Changes of a few keys, and many watchers of them: some from the beginning, some that come later and begin at a random
- * revision around the present one, all of which lose their connection and stall now and then.
+ * The {@code watch} workload: writes to a few keys, with many watchers. Some watchers start at the beginning, and
+ * others start later at a random revision near the current one. All occasionally disconnect and stall.
  */
 public final class WatchWorkload implements Workload {
     private static final String PREFIX = "watch/";
@@ -30,9 +30,9 @@ public final class WatchWorkload implements Workload {
     private final List<WatchProcess> watchers = new ArrayList<>();
 
     /**
-     * Such traffic.
+     * Creates the workload.
      *
-     * @param revision the newest revision that anybody has seen
+     * @param revision the newest revision that the run has observed
      */
     public WatchWorkload(List<Node> nodes, Recorder recorder, Random random, Supplier<Long> revision) {
         this.nodes = nodes;
@@ -77,8 +77,7 @@ public final class WatchWorkload implements Workload {
         } else if (what < 6) {
             victim.stall(Duration.ofMillis(500 + dice.nextInt(6_000)));
         } else if (watchers.size() < EARLY + LATE) {
-            // Also from what is not there yet; never from what may be compacted already, which would be no more than an
-            // error.
+            // The start may be a future revision. It stays recent, because a compacted one would only produce an error.
             add(dice, Math.max(1, revision.get() + dice.nextInt(2 * AROUND) - AROUND));
         }
     }

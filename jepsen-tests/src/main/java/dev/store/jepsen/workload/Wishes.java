@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What programs ask for and may give up at any moment, by a cancel or a time limit: locks, permits, a barrier, a place in a
- * service. Whatever is done to the cluster meanwhile, nothing of what was given up may stay behind.
+ * Requests that applications may abandon at any moment by a cancellation or timeout: locks, permits, a barrier and
+ * service registrations. Whatever faults occur, an abandoned request must leave nothing behind.
  */
 final class Wishes {
     private static final String LOCK = "wish/lock";
@@ -28,7 +28,7 @@ final class Wishes {
 
     private final AtomicLong numbers = new AtomicLong();
 
-    /** Asks for something, and gives it up or back. */
+    /** Makes one random request, and either abandons it or releases what it acquired. */
     void turn(StoreClient store, Random mine) {
         switch (mine.nextInt(4)) {
             case 0 -> ask(store.locks().lock(lock()), mine).ifPresent(HeldLock::close);
@@ -57,11 +57,11 @@ final class Wishes {
     }
 
     private static void deregister(RegisteredInstance instance) {
-        // In an outage its heartbeats end all the same.
+        // Even if the request fails during an outage, the instance's heartbeats stop.
         Optional<Boolean> unused = Fickle.answer(instance.deregister());
     }
 
-    /** Whoever comes to a barrier leaves it, or has given up before it opened. */
+    /** Enters a barrier, and either leaves it after it opens or abandons the wait. */
     private static void meet(StoreClient store, Random mine) {
         Barrier barrier = store.locks().barrier("wish/barrier", 2);
         CompletableFuture<Void> entered = barrier.enter(Duration.ofSeconds(1));
@@ -77,7 +77,7 @@ final class Wishes {
         return Fickle.answer(Fickle.perhaps(2, wish, mine));
     }
 
-    /** Waits until nothing is left. */
+    /** Waits until the lock and the semaphore have no holders or waiters. */
     void awaitNothing(List<StoreClient> stores, Duration patience) {
         Fickle.awaitNobody(stores, List.of(LOCK, PERMITS), LEASE, patience);
     }

@@ -1,23 +1,23 @@
 package dev.store.jepsen.workload;
 
-/** Traffic of one kind, with everything that it needs to be judged by its history alone. */
+/** A Jepsen workload: generates client operations, and records everything that its checkers need in the history. */
 public interface Workload extends AutoCloseable {
-    /** Prepares what must be there before faults begin. */
+    /** Creates the initial data, before any fault is injected. */
     default void prepare() {}
 
-    /** Begins. */
+    /** Starts the clients. */
     void start();
 
-    /** Ends; every client finishes the call it is in. */
+    /** Stops the clients, and waits for their requests in flight. */
     @Override
     void close();
 
-    /** Last reads, once the cluster is whole again; they must succeed. */
+    /** Performs the final reads, after the cluster has recovered. They must succeed. */
     default void finish() {}
 
     /**
-     * Closes the clients that outlive the traffic, however the run has ended; it may be called twice. Else they would go on dialing
-     * addresses that are no longer of the rig's network, and so leave the machine.
+     * Closes the connections that outlive the workload, however the run finished. May be called twice. Otherwise the
+     * clients would keep dialing addresses of the removed test network, and those packets would leave the machine.
      */
     default void disconnect() {}
 }

@@ -1,4 +1,4 @@
-/** Traffic whose answers can be judged. */
+/** The workloads: generators of client operations whose recorded results can be checked. */
 @NullMarked
 package dev.store.jepsen.workload;
 

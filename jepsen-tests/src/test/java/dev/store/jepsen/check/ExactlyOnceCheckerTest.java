@@ -37,7 +37,7 @@ class ExactlyOnceCheckerTest {
     @Test
     void attemptsThatAnswerDifferentlyAreCaught() {
         assertThat(problems(List.of(new Change(3, "k", "v")), attempt(0, 3), attempt(2, 4)))
-                .anySatisfy(problem -> assertThat(problem).contains("was answered differently"));
+                .anySatisfy(problem -> assertThat(problem).contains("got different responses"));
     }
 
     @Test
@@ -49,7 +49,7 @@ class ExactlyOnceCheckerTest {
     @Test
     void aRefusedOperationThatTookEffectIsCaught() {
         assertThat(problems(List.of(new Change(3, "k", "v")), Line.refused(0, 1, "v")))
-                .containsExactly("k=v was refused every time but took effect at [3]");
+                .containsExactly("k=v was rejected every time but took effect at [3]");
         assertThat(problems(List.of(new Change(3, "k", "v")), Line.unknown(0, "v"), Line.refused(1, 2, "v")))
                 .isEmpty();
     }

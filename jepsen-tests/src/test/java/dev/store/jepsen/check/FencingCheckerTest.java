@@ -43,13 +43,13 @@ class FencingCheckerTest {
     void aRefusedWriteThatTookEffectIsCaught() {
         assertThat(check(
                         new Timeline(List.of(change(5, 3, 1))), guarded(0, 3, 1).refused(1, "LOCK_NOT_HELD")))
-                .anyMatch(problem -> problem.contains("refused and took effect"));
+                .anyMatch(problem -> problem.contains("rejected but took effect"));
     }
 
     @Test
     void anAcknowledgedWriteThatIsLostIsCaught() {
         assertThat(check(new Timeline(List.of()), guarded(0, 3, 1).ok(1, null, at(5))))
-                .anyMatch(problem -> problem.contains("that is lost"));
+                .anyMatch(problem -> problem.contains("was lost"));
     }
 
     @Test
@@ -58,7 +58,7 @@ class FencingCheckerTest {
                         new Timeline(List.of()),
                         Told.call("resource", "lock/0", List.of(3L, 1L), 0).ok(1, null),
                         Told.call("resource", "lock/0", List.of(8L, 1L), 2).ok(3, null)))
-                .anyMatch(problem -> problem.contains("outside of the store"));
+                .anyMatch(problem -> problem.contains("of the external resource"));
     }
 
     @Test
@@ -68,7 +68,7 @@ class FencingCheckerTest {
         Told lock = Told.call("lock", "lock/0", "owner", 0).with(Map.of("mark", "lock/mark/1"));
 
         assertThat(check(timeline, lock.ok(1, 5L, at(5)))).isEmpty();
-        assertThat(check(timeline, lock.ok(1, 5L, at(6)))).anyMatch(problem -> problem.contains("lease had ended"));
+        assertThat(check(timeline, lock.ok(1, 5L, at(6)))).anyMatch(problem -> problem.contains("lease had expired or been revoked"));
     }
 
     private static List<String> check(Timeline timeline, Call... calls) {

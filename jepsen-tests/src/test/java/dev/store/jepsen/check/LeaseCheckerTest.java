@@ -36,7 +36,7 @@ class LeaseCheckerTest {
         assertThat(problems(grant(0, 1_000), keepAlive(600, 1_000), gone(1_500)))
                 .singleElement()
                 .asString()
-                .startsWith("lease k ended 100 ms early");
+                .startsWith("lease k expired 100 ms early");
     }
 
     @Test
@@ -53,12 +53,12 @@ class LeaseCheckerTest {
     @Test
     void aLeaseThatComesBackIsCaught() {
         assertThat(problems(grant(0, 1_000), gone(1_100), keepAlive(1_200, 1_000)))
-                .anySatisfy(problem -> assertThat(problem).contains("was renewed after it had ended"));
+                .anySatisfy(problem -> assertThat(problem).contains("was renewed after it had expired"));
     }
 
     @Test
     void aLeaseThatNeverEndsIsCaught() {
-        assertThat(problems(grant(0, 1_000))).containsExactly("lease k was never seen to end");
+        assertThat(problems(grant(0, 1_000))).containsExactly("lease k was never seen to expire");
         assertThat(problems(grant(0, 1_000), gone(1_700)))
                 .singleElement()
                 .asString()

@@ -45,7 +45,7 @@ class LinearizabilityCheckerTest {
 
         assertThat(verdict.status()).isEqualTo(Verdict.Status.INVALID);
         assertThat(verdict.toString())
-                .contains("no order of effects explains these 3 of 3 operations: #0 process 0 write")
+                .contains("no linearization exists for these 3 of 3 operations: #0 process 0 write")
                 .contains("#4 process 4 read");
     }
 

@@ -29,7 +29,7 @@ class LivingOwnersCheckerTest {
         assertThat(problems(lock(0, 1, 1), lock(2, 3, 2), verify(4, 1, true)))
                 .singleElement()
                 .asString()
-                .contains("two hold a lock");
+                .contains("two clients hold a lock");
     }
 
     @Test
@@ -37,7 +37,7 @@ class LivingOwnersCheckerTest {
         List<Call> calls = writes(0, 20 * SECOND);
         calls.add(lost(20 * SECOND));
 
-        assertThat(problems(calls)).singleElement().asString().contains("although writes went on");
+        assertThat(problems(calls)).singleElement().asString().contains("although writes kept succeeding");
     }
 
     @Test

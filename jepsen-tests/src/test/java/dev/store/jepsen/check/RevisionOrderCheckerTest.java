@@ -45,7 +45,7 @@ class RevisionOrderCheckerTest {
                         .problems())
                 .singleElement()
                 .asString()
-                .startsWith("an acknowledged write that is lost");
+                .startsWith("an acknowledged write was lost");
     }
 
     @Test
@@ -54,7 +54,7 @@ class RevisionOrderCheckerTest {
                         .problems())
                 .singleElement()
                 .asString()
-                .startsWith("a read of something else");
+                .startsWith("a read did not return the value at its revision");
     }
 
     @Test
@@ -63,7 +63,7 @@ class RevisionOrderCheckerTest {
                         .problems())
                 .singleElement()
                 .asString()
-                .startsWith("an answer older than one that was complete before");
+                .startsWith("a stale response, older than that of the earlier operation");
     }
 
     @Test
@@ -78,7 +78,7 @@ class RevisionOrderCheckerTest {
     @Test
     void aChangeThatNobodyAskedForIsCaught() {
         assertThat(check(write(0, 1, "a", 2), OTHER, write(4, 5, "b", 4)).problems())
-                .containsExactly("a change that nobody asked for: r5 k=c");
+                .containsExactly("a change that no client requested: r5 k=c");
     }
 
     @Test
@@ -87,7 +87,7 @@ class RevisionOrderCheckerTest {
                         .problems())
                 .singleElement()
                 .asString()
-                .startsWith("a write that was refused and took effect");
+                .startsWith("a write was rejected but took effect");
     }
 
     @Test
@@ -97,7 +97,7 @@ class RevisionOrderCheckerTest {
         assertThat(new RevisionOrderChecker()
                         .check(List.of(write(0, 1, "a", 2)), twice)
                         .problems())
-                .containsExactly("a write that took effect twice, the second time as r3 k=a");
+                .containsExactly("a write took effect twice, the second time as r3 k=a");
     }
 
     @Test
@@ -106,6 +106,6 @@ class RevisionOrderCheckerTest {
                         .problems())
                 .singleElement()
                 .asString()
-                .startsWith("a compare that held although the value before was");
+                .startsWith("a comparison succeeded although the previous value was");
     }
 }

@@ -51,12 +51,12 @@ class RightsCheckerTest {
         assertThat(problems(allow(3, 5, false, 7), write(2, 9, 8)))
                 .singleElement()
                 .asString()
-                .startsWith("done without the right");
+                .startsWith("a write succeeded without the permission");
     }
 
     @Test
     void aWriteThatWasRefusedInSpiteOfTheRightIsCaught() {
-        assertThat(problems(refused(1, 2))).singleElement().asString().startsWith("refused in spite of the right");
+        assertThat(problems(refused(1, 2))).singleElement().asString().startsWith("a write was denied despite the permission");
         assertThat(problems(allow(3, 5, false, 7), allow(6, 8, true, 9), refused(9, 10)))
                 .hasSize(1);
         assertThat(problems(allow(3, 5, false, 7), allow(6, 8, true, 9), refused(7, 10)))

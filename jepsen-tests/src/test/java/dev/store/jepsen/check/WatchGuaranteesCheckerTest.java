@@ -67,7 +67,7 @@ class WatchGuaranteesCheckerTest {
                 .singleElement()
                 .asString()
                 .startsWith("Unique")
-                .contains("r6 d=1 again");
+                .contains("r6 d=1 arrived again");
     }
 
     @Test
@@ -101,7 +101,7 @@ class WatchGuaranteesCheckerTest {
     void resumableIsChecked() {
         assertThat(problems(began(2), events(A), began(4), events(C), events(D)))
                 .anySatisfy(
-                        problem -> assertThat(problem).startsWith("Resumable").contains("began again at 4"));
+                        problem -> assertThat(problem).startsWith("Resumable").contains("resumed at 4"));
         assertThat(problems(began(2), events(A), began(3), events(C), events(D)))
                 .allMatch(problem -> problem.startsWith("Resumable"))
                 .hasSize(2);
@@ -121,7 +121,7 @@ class WatchGuaranteesCheckerTest {
 
     @Test
     void aWatchThatNeverBeganIsNoPass() {
-        assertThat(problems()).containsExactly("the watch never began");
+        assertThat(problems()).containsExactly("the watch was never created");
     }
 
     @Test
@@ -140,6 +140,6 @@ class WatchGuaranteesCheckerTest {
     void aRefusalOfWhatIsStillKeptIsCaught() {
         assertThat(problems(
                         began(2), events(A), new Sighting.Compacted(2), began(3), events(B, B2), events(C), events(D)))
-                .anySatisfy(problem -> assertThat(problem).contains("refused as compacted"));
+                .anySatisfy(problem -> assertThat(problem).contains("cancelled as compacted"));
     }
 }

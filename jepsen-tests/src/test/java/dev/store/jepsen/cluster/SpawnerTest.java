@@ -76,7 +76,7 @@ class SpawnerTest {
         assertThatThrownBy(() -> Await.until(Duration.ofMillis(50), "rain", () -> {
                     throw new IllegalStateException("sunny");
                 }))
-                .hasMessageContaining("rain did not come within PT0.05S")
+                .hasMessageContaining("waiting for rain timed out after PT0.05S")
                 .hasMessageContaining("sunny");
     }
 

@@ -100,7 +100,7 @@ class HistoryTest {
         assertThatThrownBy(() -> History.read(edn))
                 .hasMessageContaining(":went")
                 .hasMessageContaining("expected");
-        assertThatThrownBy(() -> Edn.read("{:a 1")).hasMessageContaining("the end at 5");
-        assertThatThrownBy(() -> Edn.read("[1 2] 3")).hasMessageContaining("expected: the end");
+        assertThatThrownBy(() -> Edn.read("{:a 1")).hasMessageContaining("end of input at 5");
+        assertThatThrownBy(() -> Edn.read("[1 2] 3")).hasMessageContaining("expected: end of input");
     }
 }

@@ -32,7 +32,7 @@ class WatchOutputTest {
     void aRevisionThatIsMissingIsNamed() {
         assertThatThrownBy(() -> judge(List.of(4L, 5L, 6L), put(4), put(6)))
                 .isInstanceOf(RigException.class)
-                .hasMessageContaining("never told of revision 5");
+                .hasMessageContaining("missed revision 5");
     }
 
     @Test
@@ -47,7 +47,7 @@ class WatchOutputTest {
         assertThat(judge(List.of(4L, 9L), put(4), COMPACTED)).contains("up to 4");
         assertThatThrownBy(() -> judge(List.of(4L, 9L), put(4)))
                 .isInstanceOf(RigException.class)
-                .hasMessageContaining("ended at revision 4 of 9");
+                .hasMessageContaining("stopped at revision 4 of 9");
     }
 
     private static String judge(List<Long> written, String... lines) {

@@ -38,7 +38,7 @@ class SeededBugTest {
     void anEditWithoutAPlaceIsRefused() {
         assertThatThrownBy(() -> Patch.apply(new Edit("A.java", "x", "y"), "a b"))
                 .isInstanceOf(RigException.class)
-                .hasMessageContaining("not exactly once");
+                .hasMessageContaining("exactly once");
         assertThatThrownBy(() -> Patch.apply(new Edit("A.java", "x", "y"), "x x"))
                 .isInstanceOf(RigException.class);
     }

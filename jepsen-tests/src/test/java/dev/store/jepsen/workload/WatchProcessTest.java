@@ -17,7 +17,7 @@ class WatchProcessTest {
         })) {
             assertThatThrownBy(() -> watcher.awaitRevision(29, Duration.ofMillis(200)))
                     .isInstanceOf(RigException.class)
-                    .hasMessageMatching("(?s).*did not come.*(cannot connect: .*){2}")
+                    .hasMessageMatching("(?s).*timed out after.*(cannot connect: .*){2}")
                     .hasMessageContaining("no node runs");
         }
     }
