@@ -29,22 +29,22 @@ class BankCheckerTest {
 
     @Test
     void moneyFromNowhereIsCaught() {
-        caught("balances that make 110", read(0, 5, 50L, 60L));
+        caught("the balances sum to 110", read(0, 5, 50L, 60L));
     }
 
     @Test
     void aBalanceBelowZeroIsCaught() {
-        caught("below zero", read(0, 5, -10L, 110L));
+        caught("a negative balance", read(0, 5, -10L, 110L));
     }
 
     @Test
     void aPastThatChangesIsCaught() {
-        caught("two reads of one revision", read(0, 5, 40L, 60L), readAt(2, 5, 50L, 50L));
+        caught("two reads of the same revision", read(0, 5, 40L, 60L), readAt(2, 5, 50L, 50L));
     }
 
     @Test
     void aRefusalOfWhatNobodyCompactedIsCaught() {
-        caught("nobody had compacted", Told.call("bank-read-at", "", 5L, 2).refused(3, "COMPACTED: revision 5"));
+        caught("had not been compacted", Told.call("bank-read-at", "", 5L, 2).refused(3, "COMPACTED: revision 5"));
     }
 
     private void caught(String problem, Call... calls) {

@@ -38,7 +38,7 @@ class HoldersCheckerTest {
 
     @Test
     void aTokenThatFallsIsCaught() {
-        caught(1, "a token below", lock(0, 1, 9, 0), unlock(2, 9), lock(3, 4, 8, 3));
+        caught(1, "a token is lower", lock(0, 1, 9, 0), unlock(2, 9), lock(3, 4, 8, 3));
     }
 
     @Test

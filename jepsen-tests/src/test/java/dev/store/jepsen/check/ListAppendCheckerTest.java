@@ -52,7 +52,7 @@ class ListAppendCheckerTest {
 
     @Test
     void anElementFromNowhereIsCaught() {
-        caught("nobody appended", txn(0, 1, read("x", 7)));
+        caught("was never appended", txn(0, 1, read("x", 7)));
     }
 
     @Test

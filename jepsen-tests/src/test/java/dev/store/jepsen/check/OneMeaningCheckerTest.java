@@ -28,27 +28,27 @@ class OneMeaningCheckerTest {
 
     @Test
     void revisionThatIsGivenOutAgainAfterARestoreIsCaught() {
-        caught("revision  5 means a and b", add("a", 0, 1, 5), add("b", 2, 3, 5));
+        caught("revision  5 was used for both a and b", add("a", 0, 1, 5), add("b", 2, 3, 5));
     }
 
     @Test
     void revisionThatGoesBackIsCaught() {
-        caught("not above one that was known", add("a", 0, 1, 5), add("b", 2, 3, 4));
+        caught("not greater than one that was known", add("a", 0, 1, 5), add("b", 2, 3, 4));
     }
 
     @Test
     void changeThatAListenerWasGivenUnderTheRevisionOfAnotherIsCaught() {
-        caught("revision  5 means a and z", add("a", 0, 1, 5), saw("saw-elements", "", 5L, "z"));
+        caught("revision  5 was used for both a and z", add("a", 0, 1, 5), saw("saw-elements", "", 5L, "z"));
     }
 
     @Test
     void versionWithTwoContentsIsCaught() {
-        caught("version e 1 means x and y", publish("e", "x", 0, 1, 1), saw("saw-versions", "e", 1L, "y"));
+        caught("version e 1 was used for both x and y", publish("e", "x", 0, 1, 1), saw("saw-versions", "e", 1L, "y"));
     }
 
     @Test
     void tokenThatIsGrantedAgainToTheSameOwnerIsCaught() {
-        caught("a token that is not above", lock("l", 0, 1, 7), lock("l", 2, 3, 7));
+        caught("a token is not greater", lock("l", 0, 1, 7), lock("l", 2, 3, 7));
     }
 
     @Test

@@ -37,12 +37,12 @@ class SetFullCheckerTest {
 
     @Test
     void anElementThatNobodyAddedIsCaught() {
-        caught("that nobody had added", read(0, 1, 7L));
+        caught("which no client had added", read(0, 1, 7L));
     }
 
     @Test
     void anElementThatWasRefusedAndIsThereIsCaught() {
-        caught("whose add was refused", add(1, 0).refused(1, "NO_LEADER"), read(2, 3, 1L));
+        caught("whose add was rejected", add(1, 0).refused(1, "NO_LEADER"), read(2, 3, 1L));
     }
 
     @Test

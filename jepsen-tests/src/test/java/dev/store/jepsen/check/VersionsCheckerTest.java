@@ -24,12 +24,12 @@ class VersionsCheckerTest {
 
     @Test
     void aVersionLeftOutIsCaught() {
-        caught("came as the next one after 1", seen("PRESENT", 1, "a"), seen("NEXT", 3, "a"));
+        caught("arrived as the next version after 1", seen("PRESENT", 1, "a"), seen("NEXT", 3, "a"));
     }
 
     @Test
     void aGapWhereVersionsAreStillKeptIsCaught() {
-        caught("not kept any more", seen("PRESENT", 1, "a"), seen("GAP", 3, "a"));
+        caught("were still retained", seen("PRESENT", 1, "a"), seen("GAP", 3, "a"));
     }
 
     @Test
@@ -39,12 +39,12 @@ class VersionsCheckerTest {
 
     @Test
     void contentOfAnotherVersionIsCaught() {
-        caught("came as x", seen("PRESENT", 2, "x"), seen("NEXT", 3, "a"));
+        caught("arrived with x", seen("PRESENT", 2, "x"), seen("NEXT", 3, "a"));
     }
 
     @Test
     void aSubscriberThatStoppedIsCaught() {
-        caught("got no further", seen("PRESENT", 1, "a"), seen("NEXT", 2, "b"));
+        caught("a subscriber stopped at version", seen("PRESENT", 1, "a"), seen("NEXT", 2, "b"));
     }
 
     private static void caught(String problem, Object... sights) {

@@ -100,6 +100,6 @@ class DropProgramTest {
                 default -> throw new AssertionError("operation " + next[0]);
             }
         }
-        throw new AssertionError("the program has no end");
+        throw new AssertionError("the program did not return");
     }
 }

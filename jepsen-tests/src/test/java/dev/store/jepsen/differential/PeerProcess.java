@@ -68,7 +68,7 @@ public final class PeerProcess implements AutoCloseable {
             return this;
         } catch (RuntimeException e) {
             close();
-            throw new AssertionError(e.getMessage() + "; its log ends:\n" + logTail(), e);
+            throw new AssertionError(e.getMessage() + "; the last lines of its log:\n" + logTail(), e);
         }
     }
 

@@ -32,7 +32,7 @@ class LinksDocTest {
                         ? from
                         : from.resolveSibling(link.group(1)).normalize();
                 assertThat(Files.exists(MarkdownTable.root().resolve(to)))
-                        .as("%s leads to %s", page, to)
+                        .as("%s links to %s", page, to)
                         .isTrue();
                 if (link.group(2) != null) {
                     assertThat(headings(to.toString()))

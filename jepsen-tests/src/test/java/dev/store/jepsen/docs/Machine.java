@@ -43,7 +43,7 @@ final class Machine implements AutoCloseable {
 
         Result finish() throws InterruptedException {
             boolean ended = process.waitFor(3 * Await.PATIENCE.toSeconds(), TimeUnit.SECONDS);
-            assertThat(ended).as("the command ended; its output: %s", output()).isTrue();
+            assertThat(ended).as("the command exited; its output: %s", output()).isTrue();
             return new Result(process.exitValue(), output());
         }
 

@@ -44,14 +44,14 @@ final class PageScript {
         String what = command.at() + ": " + command.text();
         String mark = "\n" + MARK + number + ENDED;
         int end = output.indexOf(mark);
-        assertThat(end).as("%s did not end; all output: %s", what, output).isNotNegative();
+        assertThat(end).as("%s did not finish; all output: %s", what, output).isNotNegative();
         String begin = MARK + number + "\n";
         String printed = output.substring(output.lastIndexOf(begin, end) + begin.length(), Math.max(end, 0));
         int codeAt = end + mark.length();
         int exitCode = Integer.parseInt(output.substring(codeAt, output.indexOf('\n', codeAt)));
 
         assertThat(command.accepts(exitCode))
-                .as("%s ended with %d: %s", what, exitCode, printed)
+                .as("%s exited with code %d: %s", what, exitCode, printed)
                 .isTrue();
         assertThat(printed).as(what).matches(command.output());
     }

@@ -41,9 +41,11 @@ class HistoryTest {
                         "{:process 3, :type :invoke, :f :write, :value \"v\", :time 5, :index 0, :key \"k\"}",
                         "{:process 3, :type :ok, :f :write, :value nil, :time 9, :index 1, :revision 2}");
         assertThat(Files.readAllLines(folder.resolve("history.json")))
-                .first()
-                .isEqualTo("{\"process\":3,\"type\":\"invoke\",\"f\":\"write\",\"value\":\"v\",\"time\":5,\"index\":0,"
-                        + "\"key\":\"k\"}");
+                .containsExactly(
+                        "{\"process\":3,\"type\":\"invoke\",\"f\":\"write\",\"value\":\"v\",\"time\":5,\"index\":0,"
+                                + "\"key\":\"k\"}",
+                        "{\"process\":3,\"type\":\"ok\",\"f\":\"write\",\"value\":null,\"time\":9,\"index\":1,"
+                                + "\"revision\":2}");
     }
 
     @Test

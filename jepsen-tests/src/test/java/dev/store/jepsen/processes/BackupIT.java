@@ -80,7 +80,7 @@ class BackupIT {
             }
             MemberHashes.requireEqual(restored, Await.PATIENCE);
             long next = process.writeUntilAcknowledged(first, "backup/new", "1");
-            assertThat(next).as("no revision comes a second time").isGreaterThan(revision + 1);
+            assertThat(next).as("revisions must not repeat after a restore").isGreaterThan(revision + 1);
         }
     }
 
@@ -95,13 +95,13 @@ class BackupIT {
     /** Starts a joining node, adds it as a learner and promotes it to a voter. */
     static void grow(Cluster cluster, Node asked, Node node) {
         node.start();
-        Await.until(Await.PATIENCE, node + " as a learner", () -> {
+        Await.until(Await.PATIENCE, node + " to become a learner", () -> {
             if (!isMember(asked, node.name())) {
                 cluster.addLearner(asked, node);
             }
             return true;
         });
-        Await.until(Await.PATIENCE, node + " as a voter", () -> {
+        Await.until(Await.PATIENCE, node + " to become a voter", () -> {
             cluster.promote(node);
             return true;
         });

@@ -66,7 +66,7 @@ class DiskSpaceIT {
             long live = (long) KEYS * VALUE_BYTES;
             Await.until(
                     Await.PATIENCE,
-                    "the space of the database",
+                    "the database to shrink",
                     () -> bytes(node.data().resolve("db")) < 8 * live);
             report("later", node);
             assertThat(before).as("bytes before").isGreaterThan(written / 2);
@@ -84,7 +84,7 @@ class DiskSpaceIT {
             client.kv().put("before", "1").join();
             node.disk().leave(200 * MIB);
 
-            Await.until(Await.PATIENCE, "a refusal", () -> refused(client));
+            Await.until(Await.PATIENCE, "a rejected write", () -> refused(client));
             assertThat(node.client().status().getProblemsList())
                     .anyMatch(problem -> problem.contains("MiB free") && problem.contains("nothing more is stored"));
             client.kv().delete("before").join();
@@ -112,7 +112,7 @@ class DiskSpaceIT {
     }
 
     private static void report(String what, Node node) {
-        System.out.println("disk space, " + what + ": whole " + bytes(node.data()) / MIB + " MiB, database "
+        System.out.println("disk space, " + what + ": total " + bytes(node.data()) / MIB + " MiB, database "
                 + bytes(node.data().resolve("db")) / MIB + " MiB, log "
                 + bytes(node.data().resolve("raft")) / MIB + " MiB, snapshots "
                 + bytes(node.data().resolve("snapshots")) / MIB + " MiB");

@@ -76,7 +76,7 @@ class DivergenceIT {
         odd.wipe();
         odd.joinAnew();
         odd.start();
-        Await.until(Await.PATIENCE, odd + " as a voter again", () -> {
+        Await.until(Await.PATIENCE, odd + " to become a voter again", () -> {
             MemberRole role = MembershipIT.roleOf(cluster, odd.name());
             if (role == MemberRole.MEMBER_ROLE_UNKNOWN) {
                 cluster.addLearner(odd);

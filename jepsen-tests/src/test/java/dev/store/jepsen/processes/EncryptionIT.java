@@ -81,7 +81,7 @@ class EncryptionIT {
     }
 
     private static void awaitTaken(Cluster cluster, int times) {
-        Await.until(Await.PATIENCE, "certificates taken over by all members", () -> cluster.nodes().stream()
+        Await.until(Await.PATIENCE, "all members to reload their certificates", () -> cluster.nodes().stream()
                 .allMatch(node -> node.logTail(Integer.MAX_VALUE).split("certificates taken over", -1).length > times));
     }
 

@@ -145,7 +145,7 @@ class EtcdctlIT {
         Running next = etcdctl.start("lock", name, "echo", "it is mine");
         Await.until(
                 Await.PATIENCE,
-                "two in line",
+                "two clients in the lock's queue",
                 () -> ok("get", name + "/", "--prefix", "--keys-only").split(name, -1).length == 3);
 
         assertThat(next.printed()).isEmpty();
@@ -182,7 +182,7 @@ class EtcdctlIT {
             String id = idOf(fourth);
             Await.until(
                     Await.PATIENCE,
-                    "e4 as a voter",
+                    "e4 to become a voter",
                     () -> etcdctl.run("member", "promote", id).exitCode() == 0 || isListedAsVoter(fourth));
             assertThat(of(fourth.clientEndpoint()).run("put", name, "by e4").output())
                     .isEqualTo("OK\n");
@@ -199,7 +199,7 @@ class EtcdctlIT {
         try {
             fifth.start();
             addOnceItAnswers(fifth, "--command-timeout=60s");
-            Await.until(Await.PATIENCE, "e5 as a voter", () -> isListedAsVoter(fifth));
+            Await.until(Await.PATIENCE, "e5 to become a voter", () -> isListedAsVoter(fifth));
             assertThat(ok("member", "remove", idOf(fifth))).contains("removed");
         } finally {
             cluster.forget(fifth);
@@ -212,7 +212,7 @@ class EtcdctlIT {
         String url = "http://" + joiner.name() + "@" + joiner.raftEndpoint() + "?client=" + joiner.clientEndpoint();
         Await.until(
                 Await.PATIENCE,
-                joiner + " as a member",
+                joiner + " to become a member",
                 () -> ok("member", "list").contains(joiner.name())
                         || etcdctl.run("member", "add", joiner.name(), option, "--peer-urls=" + url)
                                         .exitCode()
@@ -222,7 +222,7 @@ class EtcdctlIT {
     /** Polls the member list, because the member that serves it may apply a membership change slightly later. */
     private String idOf(Node joiner) {
         Pattern line = Pattern.compile("([0-9a-f]+), started, " + joiner.name() + ", http://" + joiner.raftEndpoint());
-        return Await.answer(Await.PATIENCE, joiner + " in the list", () -> {
+        return Await.answer(Await.PATIENCE, joiner + " in the member list", () -> {
             Matcher listed = line.matcher(ok("member", "list"));
             return listed.find() ? Optional.of(listed.group(1)) : Optional.empty();
         });
@@ -308,7 +308,7 @@ class EtcdctlIT {
 
         assertThat(ok("move-leader", id)).contains("Leadership transferred");
 
-        Await.until(Await.PATIENCE, target + " leads", () -> cluster.leader() == target);
+        Await.until(Await.PATIENCE, target + " to become the leader", () -> cluster.leader() == target);
     }
 
     @Test

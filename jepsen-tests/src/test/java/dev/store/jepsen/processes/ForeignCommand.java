@@ -73,7 +73,7 @@ final class ForeignCommand implements AutoCloseable {
             try {
                 if (!process.waitFor(LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
                     process.destroyForcibly();
-                    throw new RigException("did not end within " + LIMIT + ": " + printed());
+                    throw new RigException("the command did not exit within " + LIMIT + ": " + printed());
                 }
                 return new Result(process.exitValue(), printed());
             } catch (InterruptedException e) {

@@ -105,7 +105,7 @@ class IdentityIT {
         replaced.start();
         third.start();
 
-        Await.until(Await.PATIENCE, "the reason", () -> third.client().status().getProblemsList().stream()
+        Await.until(Await.PATIENCE, "the problem in the status", () -> third.client().status().getProblemsList().stream()
                 .anyMatch(problem -> problem.contains("\"" + replaced.name() + "\" is not who runs at its address")));
         assertThatThrownBy(() -> get(third.client())).hasMessageContaining("no leader");
 
@@ -125,7 +125,7 @@ class IdentityIT {
 
             original.kill();
             copy.start();
-            Await.until(Await.PATIENCE, "the copy as the member", () -> get(copy.client())
+            Await.until(Await.PATIENCE, "the copy to serve as the member", () -> get(copy.client())
                     .equals("after"));
             isRefusedBeside(copy, original);
         }
@@ -150,7 +150,7 @@ class IdentityIT {
         for (Node node : cluster.nodes()) {
             Await.until(
                     Await.PATIENCE,
-                    "all members where they are now, as " + node + " tells",
+                    "the new addresses of all members, as " + node + " reports them",
                     () ->
                             node
                                     .client()

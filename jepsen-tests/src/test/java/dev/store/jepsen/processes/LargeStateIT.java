@@ -132,7 +132,7 @@ class LargeStateIT {
                         .extracting(Node::pid)
                         .contains(node.pid())
                         .containsAll(others);
-                System.out.println("  most memory, whole process: " + residentMib(cluster) + " MiB");
+                System.out.println("  peak resident memory: " + residentMib(cluster) + " MiB");
             }
         }
     }
@@ -150,7 +150,7 @@ class LargeStateIT {
         } finally {
             node.resume();
         }
-        Await.until(WAIT, node + " as a voter", () -> {
+        Await.until(WAIT, node + " to become a voter", () -> {
             assertThat(node.isRunning()).as(node.logTail(20)).isTrue();
             return MembershipIT.roleOf(cluster, node.name()) == MemberRole.MEMBER_ROLE_FOLLOWER;
         });
@@ -175,7 +175,7 @@ class LargeStateIT {
         cluster.forget(learner);
         TransferLeadershipRequest transfer =
                 TransferLeadershipRequest.newBuilder().setName(replaced.name()).build();
-        Await.until(WAIT, replaced + " as the leader", () -> cluster.leader()
+        Await.until(WAIT, replaced + " to become the leader", () -> cluster.leader()
                 .client()
                 .cluster(Duration.ofSeconds(30))
                 .transferLeadership(transfer)
@@ -208,7 +208,7 @@ class LargeStateIT {
                 long last = node.client().status().getLog().getLastIndex();
                 node.kill();
                 // Uses values of one megabyte, because small ones would take hours to get the log purged.
-                Await.until(WAIT, "a log that begins after " + last, () -> {
+                Await.until(WAIT, "the log to start after index " + last, () -> {
                     client.kv().put(Bytes.of("away"), value()).join();
                     return cluster.leader().client().status().getLog().getFirstIndex() > last + 1;
                 });
@@ -231,7 +231,7 @@ class LargeStateIT {
 
     private static void report(Step step, Node node, long start, SteadyWrites writes) {
         System.out.printf(
-                "state of %d MiB, %s, %s: as far as the others after %.1f s; writes meanwhile: %d, longest %d ms%n",
+                "state of %d MiB, %s, %s: caught up after %.1f s; concurrent writes: %d, longest %d ms%n",
                 STATE_BYTES >> 20,
                 node.name(),
                 step,

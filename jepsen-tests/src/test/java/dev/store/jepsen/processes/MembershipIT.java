@@ -118,7 +118,7 @@ class MembershipIT {
 
     /** The same with a timeout. The membership change completes only after the node has received the whole state. */
     static void addLearner(Cluster cluster, Node node, Duration limit) {
-        Await.until(limit, node + " as a learner", () -> {
+        Await.until(limit, node + " to become a learner", () -> {
             if (members(cluster).stream().noneMatch(member -> member.getName().equals(node.name()))) {
                 cluster.addLearner(node);
             }
@@ -127,7 +127,7 @@ class MembershipIT {
     }
 
     static void promote(Cluster cluster, Node node) {
-        Await.until(WAIT, node + " as a voter", () -> {
+        Await.until(WAIT, node + " to become a voter", () -> {
             if (roleOf(cluster, node.name()) == MemberRole.MEMBER_ROLE_LEARNER) {
                 cluster.promote(node);
             }
@@ -135,7 +135,7 @@ class MembershipIT {
         });
     }
 
-    /** Returns the role of a member, or the unspecified role if no member has that name. */
+    /** Returns the role of a member, or the unknown role if no member has that name. */
     static MemberRole roleOf(Cluster cluster, String name) {
         return members(cluster).stream()
                 .filter(member -> member.getName().equals(name))

@@ -55,7 +55,7 @@ class NewcomerIT {
             killsOneAndLosesNothing(store, screen);
             Spawner.signal(watch.pid(), "INT");
             assertThat(watch.waitFor(WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-            assertThat(watch.exitValue()).as("a watch that ^C ended").isEqualTo(ENDED_BY_INTERRUPT);
+            assertThat(watch.exitValue()).as("exit code of a watch after ^C").isEqualTo(ENDED_BY_INTERRUPT);
 
             StoreCommand.Result stopped = cluster(store, "stop");
             assertThat(stopped.exitCode()).as(stopped.output()).isZero();

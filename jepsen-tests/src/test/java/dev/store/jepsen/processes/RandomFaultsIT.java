@@ -65,7 +65,7 @@ class RandomFaultsIT {
                 nemesis.strike(FAULTS.get(random.nextInt(FAULTS.size())));
             }
             // Faults that stop all nodes may have left too little time for operations (seed 45728785122207).
-            Await.until(Await.PATIENCE, THIN + " answers", () -> answered(recorder.history()) >= THIN);
+            Await.until(Await.PATIENCE, THIN + " successful operations", () -> answered(recorder.history()) >= THIN);
         }
         cluster.awaitReady(Await.PATIENCE);
 
@@ -79,7 +79,7 @@ class RandomFaultsIT {
     @Test
     void aRunWithAClusterOfItsOwnKeepsEveryPromise() {
         FaultGroup faults = FaultGroup.PARTITION;
-        assertThat(faults.obstacle()).as("what this machine lacks").isEmpty();
+        assertThat(faults.obstacle()).as("capabilities that this machine lacks").isEmpty();
         Path folder = Path.of("target", "jepsen", "run-" + seed);
 
         Outcome outcome = new Runner(System.out, true, Tampering.NONE)
@@ -131,7 +131,7 @@ class RandomFaultsIT {
         if (!valid) {
             history.writeTo(Path.of("target", "failures", "history-" + seed));
         }
-        assertThat(ok).as("traffic too thin to show anything; %s", summary).isGreaterThanOrEqualTo(THIN);
+        assertThat(ok).as("too few successful operations for a conclusive run; %s", summary).isGreaterThanOrEqualTo(THIN);
         assertThat(verdicts).as(summary).allMatch(Verdict::valid);
     }
 

@@ -85,7 +85,7 @@ class RestoreIT {
                 assertThat(publish(app, "v: after")).isGreaterThan(lostVersion);
                 awaitText(live, "v: after");
                 Await.until(
-                        Await.PATIENCE, "the end of the lock", () -> door.lost().isDone());
+                        Await.PATIENCE, "the loss of the lock", () -> door.lost().isDone());
                 assertThat(door.lost().join().code()).isEqualTo(ErrorCode.LOCK_LOST);
                 assertThat(app.locks().lock(DOOR).join().token()).isGreaterThan(door.token());
             }

@@ -83,7 +83,7 @@ class SnapshotIT {
     private void writeUntilTheLogIsCut(Node leader, String prefix, long applied) {
         String value = "x".repeat(VALUE);
         int[] number = {0};
-        Await.until(WAIT, "a log that begins after index " + applied, () -> {
+        Await.until(WAIT, "the log to start after index " + applied, () -> {
             for (int i = 0; i < 20; i++) {
                 int n = number[0]++;
                 process.writeUntilAcknowledged(leader, prefix + n % 50, n + value);

@@ -56,7 +56,7 @@ final class Writers {
     void stop() {
         stopped = true;
         threads.forEach(
-                thread -> Await.until(Await.PATIENCE, "the end of " + thread.getName(), () -> !thread.isAlive()));
+                thread -> Await.until(Await.PATIENCE, "the exit of " + thread.getName(), () -> !thread.isAlive()));
     }
 
     private void write(String prefix) {

@@ -29,7 +29,7 @@ final class ClientCaches {
     /** Fills the caches with a connected client. */
     static void fill(String endpoint, Path folder) {
         follow(endpoint, folder);
-        Await.until(Await.PATIENCE, "files of a service and an entry in " + folder, () -> files(folder) >= 2);
+        Await.until(Await.PATIENCE, "the cache files of a service and an entry in " + folder, () -> files(folder) >= 2);
     }
 
     /**

@@ -40,11 +40,12 @@ public class SummaryTest {
     @Test
     void waysInWhichDamagedNodesCameBackAreCounted() {
         List<String> log = List.of(
-                "flip-bytes: db/CURRENT: 2 bytes flipped at 3; back by itself; whole again after 900 ms",
-                "flip-bytes: db/1.sst: 2 bytes flipped at 3; stopped with 70; replaced; whole again after 900 ms",
-                "zero-block: db/1.sst: block zeroed at 0; serves, but cannot read all that it has; replaced; whole again",
-                "kill-one: n1 gone; whole again after 900 ms",
-                "n2 had stopped by itself: stopped with 70; replaced");
+                "flip-bytes: db/CURRENT: 2 bytes flipped at 3; back by itself; cluster recovered after 900 ms",
+                "flip-bytes: db/1.sst: 2 bytes flipped at 3; stopped with 70; replaced; cluster"
+                        + " recovered after 900 ms",
+                "zero-block: db/1.sst: block zeroed at 0; serves, but cannot read all that it has; replaced",
+                "kill-one: n1 killed; cluster recovered after 900 ms",
+                "n2 had shut itself down: stopped with 70; replaced");
 
         Summary summary =
                 Summary.of(List.of(record("set", "corruption", RunRecord.VALID, figures(1, 1, "flip-bytes"), log)), 0);

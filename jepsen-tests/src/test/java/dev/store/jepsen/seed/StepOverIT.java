@@ -43,7 +43,7 @@ class StepOverIT {
             try (StoreClient client = connect(cluster)) {
                 client.kv().put("before", "v").join();
                 var unused = client.kv().put("poison", "v");
-                Node first = Await.answer(Await.PATIENCE, "the end of a member", () -> cluster.nodes().stream()
+                Node first = Await.answer(Await.PATIENCE, "the exit of a member", () -> cluster.nodes().stream()
                         .filter(node -> !node.isRunning())
                         .findFirst());
                 assertThat(first.awaitExit(Await.PATIENCE)).isEqualTo(FATAL);

@@ -280,7 +280,7 @@ class KeysAndSessionsIT {
         both.sameKeys("the locks were acquired");
         both.put("session/destroy/" + holder, "");
         both.put("kv/~cas?cas=@I(~cas)", "by the former holder");
-        both.sameKeys("the session has ended");
+        both.sameKeys("the session was destroyed");
         both.same("a blocking query", side -> waits(side, "kv/~cas?index=@I(~cas)"));
         both.same("a blocking query with the old index", side -> waits(side, "kv/~cas?index=@O(~cas)"));
         both.put("kv/~cas?cas=@I(~cas)", "with the new index");
@@ -390,7 +390,7 @@ class KeysAndSessionsIT {
     @Tag("long")
     void aSessionLastsTwiceItsTtlAndThenItsLockDelayRuns() {
         String next = both.session("");
-        both.same("the course of a session with a TTL of 10 s and a lock delay of 10 s", side -> {
+        both.same("the life cycle of a session with a TTL of 10 s and a lock delay of 10 s", side -> {
             String id = side.send("PUT", "session/create", "{'TTL':'10s','LockDelay':'10s'}")
                     .json()
                     .getAsJsonObject()
@@ -415,7 +415,7 @@ class KeysAndSessionsIT {
     @Test
     @Tag("long")
     void aSessionEndsWhenItsTtlCheckExpires() {
-        both.same("the course of a session whose check has a TTL of 10 s", side -> {
+        both.same("the life cycle of a session whose check has a TTL of 10 s", side -> {
             long registered = System.nanoTime();
             side.send("PUT", "agent/service/register", "{'Name':'~w','Check':{'TTL':'10s','Status':'passing'}}");
             String id = side.send("PUT", "session/create", "{'Checks':['service:~w']}")
@@ -425,7 +425,7 @@ class KeysAndSessionsIT {
                     .getAsString();
             Await.until(
                     Await.PATIENCE,
-                    "the end of the session",
+                    "the invalidation of the session",
                     () -> !side.http().get("session/info/" + id).body().contains(id));
             return tensOfSecondsSince(registered);
         });

@@ -77,10 +77,10 @@ final class Envoy implements AutoCloseable {
     /** Waits until {@link #reached} gives the expected value. */
     void await(String host, String path, int expected) {
         try {
-            Await.until(Mesh.TIMEOUT, host + path + " reaches " + expected, () -> reached(host, path) == expected);
+            Await.until(Mesh.TIMEOUT, host + path + " to reach " + expected, () -> reached(host, path) == expected);
         } catch (RuntimeException e) {
             throw new AssertionError(
-                    e.getMessage() + ", but got " + reached(host, path) + "; Envoy's log ends:\n" + process.logTail(),
+                    e.getMessage() + ", but got " + reached(host, path) + "; the last lines of Envoy's log:\n" + process.logTail(),
                     e);
         }
     }

@@ -236,7 +236,7 @@ class EnvoyIT {
         mesh.publish("orders", "routes: [{match: {pathRegex: '/[0-9]+', hosts: [orders.test]}}]");
         Envoy restarted = mesh.envoy(XdsBootstrapRequest.newBuilder(), strict);
         String culprit = "the traffic policy of " + mesh.namespace() + "/reports, version 2";
-        Await.until(Mesh.TIMEOUT, "the status names the policy", () -> problems()
+        Await.until(Mesh.TIMEOUT, "a status that names the policy", () -> problems()
                 .contains("2 xDS clients reject " + culprit));
         for (Envoy envoy : List.of(running, restarted)) {
             mesh.sync(envoy);
@@ -255,7 +255,7 @@ class EnvoyIT {
 
         mesh.publish("reports", VERSIONS + "routes: [{target: {subset: canary}}]");
         running.await("reports", "/", canary);
-        Await.until(Mesh.TIMEOUT, "the status is clean", () -> !problems().contains("xDS"));
+        Await.until(Mesh.TIMEOUT, "a status without xDS problems", () -> !problems().contains("xDS"));
     }
 
     private String problems() {

@@ -75,7 +75,7 @@ final class ApplicationStarts {
                         STARTER.toAbsolutePath().toString(),
                         System.getProperty("java.class.path")));
         try (PeerProcess process = PeerProcess.start(command, Map.of(), directory.resolve("application.log"))) {
-            Await.until(Duration.ofMinutes(20), "the end of the applications", () -> !process.isAlive());
+            Await.until(Duration.ofMinutes(20), "the exit of the applications", () -> !process.isAlive());
             assertThat(output).as(process.logTail()).exists();
         }
         List<String> lines = Files.readAllLines(output).stream()
