@@ -40,38 +40,38 @@
     <!-- When to build sources jars, Javadoc and the Maven repository directory. Set by dist, full and long. -->
     <repository.phase>none</repository.phase>
 
-    <!-- What the product runs on. -->
+    <!-- Runtime libraries. -->
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.8.1</rocksdb.version>
-    <!-- grpc-netty's, for all of Netty: Armeria asks for an older one. -->
+    <!-- The version that grpc-netty needs, for all Netty modules. Armeria asks for an older one. -->
     <netty.version>4.2.17.Final</netty.version>
     <armeria.version>1.36.0</armeria.version>
     <grpc.version>1.85.1</grpc.version>
-    <!-- The newest OkHttp transport published; it runs on grpc.version's core. -->
+    <!-- The newest published OkHttp transport. It runs on the gRPC core of grpc.version. -->
     <grpc.okhttp.version>1.82.2</grpc.okhttp.version>
     <!-- The newest code generator published as a binary; its output runs on grpc.version. -->
     <grpc.codegen.version>1.83.0</grpc.codegen.version>
-    <!-- protoc and protobuf-java: always one version. -->
+    <!-- protoc and protobuf-java always have the same version. -->
     <protobuf.version>4.36.2</protobuf.version>
     <guava.version>33.6.0-android</guava.version>
     <googleapis.protos.version>2.81.0</googleapis.protos.version>
-    <!-- The one that grpc.okhttp.version was built with. -->
+    <!-- The version that grpc.okhttp.version was built with. -->
     <okio.version>3.4.0</okio.version>
     <gson.version>2.14.0</gson.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
     <snakeyaml.engine.version>3.2</snakeyaml.engine.version>
-    <!-- One for all of Jackson: what reads json and toml, and what the schema validator works on. -->
+    <!-- One version for all Jackson modules, which parse JSON and TOML and support the schema validator. -->
     <jackson.version>2.23.0</jackson.version>
-    <!-- The last line that works on Jackson 2. -->
+    <!-- The last release series that works with Jackson 2. -->
     <json-schema.version>2.0.8</json-schema.version>
     <re2j.version>1.8</re2j.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <diff.version>4.12</diff.version>
     <bouncycastle.version>1.84</bouncycastle.version>
     <jwt.version>10.11.1</jwt.version>
-    <!-- The newest whose parts are all there. -->
+    <!-- The newest version for which all needed modules were available. -->
     <prometheus.version>1.5.0</prometheus.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -80,8 +80,8 @@
     <spring-cloud.version>2026.0.0</spring-cloud.version>
     <jspecify.version>1.0.0</jspecify.version>
 
-    <!-- What tests and measures it. -->
-    <!-- What a collector of traces is sent. -->
+    <!-- Test and benchmark libraries. -->
+    <!-- The OTLP messages that a trace collector receives. -->
     <opentelemetry.proto.version>1.11.0-alpha</opentelemetry.proto.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -91,11 +91,11 @@
     <!-- 3.9.6 did not resolve: its parent POM was missing. -->
     <zookeeper.version>3.9.5</zookeeper.version>
     <metrics.version>4.2.40</metrics.version>
-    <!-- The newest that resolved. -->
+    <!-- The newest version that could be resolved. -->
     <envoy-api.version>1.0.49</envoy-api.version>
     <snappy.version>1.1.10.12</snappy.version>
 
-    <!-- What keeps it tidy. Error Prone 2.42.0 is the last that runs on JDK 17, checkstyle 12 likewise. -->
+    <!-- Static analysis. Error Prone 2.42.0 and Checkstyle 12 are the last versions that run on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.2</nullaway.version>
     <palantir.version>2.80.0</palantir.version>
@@ -109,12 +109,12 @@
     <test.tags.excluded>full,long</test.tags.excluded>
     <test.process.included>**/SmokeIT.java</test.process.included>
     <test.process.excluded>none</test.process.excluded>
-    <!-- Much of a test with a cluster is waiting for elections and leases, so there are more JVMs than cores. -->
+    <!-- Cluster tests mostly wait for elections and leases, so there are more test JVMs than cores. -->
     <test.forks>3</test.forks>
-    <!-- Flags only newer JDKs know; the profile below fills them in. -->
+    <!-- Flags that only newer JDKs accept. A profile below sets them. -->
     <test.jvm.newer/>
-    <!-- Tests end before the optimizing compiler has paid for the core that it takes from them. -->
-    <!-- Without dead space in the old generation, tests can measure the heap. Key stores of tests need no slow password hash. -->
+    <!-- Tests are too short for the optimizing compiler (C2) to repay the CPU time that it takes from them. -->
+    <!-- With no dead space in the old generation, tests can measure the heap. Test key stores need no slow password hash. -->
     <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -Dkeystore.pkcs12.keyPbeIterationCount=1 -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+EnableDynamicAgentLoading -Xshare:auto ${test.jvm.newer}</test.jvm>
   </properties>
 
@@ -201,7 +201,7 @@
         <version>${rocksdb.version}</version>
       </dependency>
       <dependency>
-        <!-- One for all of grpc-java, whichever of its jars is nearest. -->
+        <!-- One Guava version for all grpc-java modules, whichever of them Maven resolves first. -->
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
         <version>${guava.version}</version>
@@ -275,12 +275,12 @@
         </exclusions>
       </dependency>
       <dependency>
-        <!-- The HTTP port: an HTTP server that streams, without blocking, on the Netty that is here anyway. -->
+        <!-- The HTTP port: a non-blocking, streaming HTTP server on Netty, which gRPC already needs. -->
         <groupId>com.linecorp.armeria</groupId>
         <artifactId>armeria</artifactId>
         <version>${armeria.version}</version>
         <exclusions>
-          <!-- No TLS and plain NIO so far: no native libraries for five platforms. -->
+          <!-- Excludes the native TLS and transport libraries for five platforms, which the server does not use. -->
           <exclusion>
             <groupId>io.netty</groupId>
             <artifactId>netty-tcnative-boringssl-static</artifactId>
@@ -348,7 +348,7 @@
         <artifactId>prometheus-metrics-instrumentation-jvm</artifactId>
         <version>${prometheus.version}</version>
       </dependency>
-      <!-- Sends by the JDK's own HTTP client, and spans only. -->
+      <!-- Exports only spans, and sends them with the JDK's HTTP client. -->
       <dependency>
         <groupId>io.opentelemetry</groupId>
         <artifactId>opentelemetry-exporter-otlp</artifactId>
@@ -436,7 +436,7 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- Every module. -->
+  <!-- Dependencies of every module. -->
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -538,9 +538,9 @@
             <forkCount>${test.forks}</forkCount>
             <runOrder>alphabetical</runOrder>
             <systemPropertyVariables>
-              <!-- The seeds of failed properties are tried first by the next run; they are no part of the sources. -->
+              <!-- jqwik stores the seeds of failed properties here, outside the sources, and tries them first in the next run. -->
               <jqwik.database>target/jqwik-database-${surefire.forkNumber}</jqwik.database>
-              <!-- Unique among the JVMs that run at the same time. Each takes its ports from a range of its own. -->
+              <!-- A number that is unique among concurrent test JVMs. Each JVM derives its own port range from it. -->
               <!-- Without the sign, Maven would evaluate the placeholder to an empty string before Surefire sees it. -->
               <test.fork>+${surefire.forkNumber}</test.fork>
             </systemPropertyVariables>
@@ -574,7 +574,7 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <!-- The last line that runs on Maven 3.8. -->
+          <!-- The last release series that runs on Maven 3.8. -->
           <version>2.13.0</version>
           <configuration>
             <sourceDirectories>
@@ -582,7 +582,7 @@
             </sourceDirectories>
             <failOnMissingSources>false</failOnMissingSources>
             <protocVersion>${protobuf.version}</protocVersion>
-            <!-- The .proto files ride in the jar, so a dependent module can import them. -->
+            <!-- Include the .proto files in the jar, so that dependent modules can import them. -->
             <embedSourcesInClassOutputs>true</embedSourcesInClassOutputs>
             <binaryMavenPlugins>
               <binaryMavenPlugin>
@@ -628,11 +628,11 @@
               <rules>
                 <requireJavaVersion>
                   <version>[17,)</version>
-                  <message>Store is built with JDK 17 or newer; set JAVA_HOME to one.</message>
+                  <message>Building Store needs JDK 17 or newer; set JAVA_HOME to one.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
                   <version>[3.8,)</version>
-                  <message>Store is built with Maven 3.8 or newer.</message>
+                  <message>Building Store needs Maven 3.8 or newer.</message>
                 </requireMavenVersion>
               </rules>
             </configuration>
@@ -647,8 +647,8 @@
           <showWarnings>true</showWarnings>
           <showDeprecation>true</showDeprecation>
           <compilerArgs>
-            <!-- Texts are joined by plain calls: what the JDK would make for each join at run time, no archive of classes
-                 keeps, and a node that starts would make a hundred of them. -->
+            <!-- Compile string concatenation to plain calls. Otherwise the JDK generates code for each concatenation at run
+                 time, which class archives do not keep, and a starting node would need about a hundred of these. -->
             <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
         </configuration>
@@ -714,8 +714,8 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <compilerArgs combine.children="append">
-                <!-- Off: processing (annotations that no processor claims, as JUnit's), path (manifests of
-                     third-party jars that name absent jars), try (a scope held only for its close). -->
+                <!-- Disabled lints: processing (annotations that no processor claims, such as JUnit's), path (third-party
+                     manifests that name missing jars), and try (resources that are declared only to be closed). -->
                 <arg>-Xlint:all,-processing,-path,-try</arg>
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
@@ -741,7 +741,7 @@
             <artifactId>maven-antrun-plugin</artifactId>
             <executions>
               <execution>
-                <!-- Classes that a fast build left were not checked: compile them again. -->
+                <!-- Recompile the classes of a -Dfast build, which skipped the static checks. -->
                 <id>recompile-after-fast</id>
                 <phase>initialize</phase>
                 <goals>
@@ -773,7 +773,7 @@
       </properties>
     </profile>
 
-    <!-- -Dfast: the inner loop. Compiles and tests only; a full verify still decides. -->
+    <!-- -Dfast: compiles and tests without static checks, for quick iteration. A change must still pass a full verify. -->
     <profile>
       <id>fast</id>
       <activation>

@@ -12,7 +12,7 @@
 
   <artifactId>bench</artifactId>
   <name>bench</name>
-  <description>Micro-benchmarks and the load driver</description>
+  <description>Micro-benchmarks and the load generator</description>
 
   <properties>
     <test.forks>1</test.forks>
@@ -47,7 +47,7 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
-    <!-- etcd's messages and stubs as its Java client has them, so that nothing of Store's translator drives the comparison. -->
+    <!-- etcd's messages and stubs from its own Java client, so that the comparison uses no code of Store's etcd adapter. -->
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-grpc</artifactId>
@@ -58,7 +58,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Both the client and, as processes of their own, the servers. -->
+    <!-- The ZooKeeper client, and the servers, which run as separate processes. -->
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
@@ -73,7 +73,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Only to compile: ZooKeeper's classes are marked with its annotations. -->
+    <!-- Needed only to compile, because ZooKeeper's classes carry these annotations. -->
     <dependency>
       <groupId>com.github.spotbugs</groupId>
       <artifactId>spotbugs-annotations</artifactId>
@@ -86,7 +86,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- ZooKeeper's servers need these and do not bring them. -->
+    <!-- The ZooKeeper server needs these libraries, but does not bring them in itself. -->
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
@@ -141,7 +141,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
-          <!-- Jars of an earlier build, maybe of other versions, must not stay on the class path. -->
+          <!-- Delete the jars of earlier builds, so that no other version stays on the class path. -->
           <execution>
             <id>clean-dist</id>
             <phase>prepare-package</phase>

@@ -12,7 +12,7 @@
 
   <artifactId>jepsen-tests</artifactId>
   <name>jepsen-tests</name>
-  <description>Breaks real clusters and checks their histories</description>
+  <description>Jepsen-style fault-injection tests, and tests on real processes</description>
 
   <properties>
     <test.forks>1</test.forks>
@@ -49,7 +49,7 @@
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
     </dependency>
-    <!-- Makes certificates. -->
+    <!-- Creates test certificates. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-pkitesting</artifactId>
@@ -61,7 +61,7 @@
       <artifactId>dnsjava</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- etcd's client for Java, which must work with Store unchanged. -->
+    <!-- etcd's Java client, which must work with Store unchanged. -->
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
@@ -75,10 +75,10 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- Most of it is waiting. What the rig makes is named after its process, so that two do not meet. -->
+          <!-- These tests mostly wait. The test harness names its resources after its process id, so two JVMs do not collide. -->
           <forkCount>2</forkCount>
           <systemPropertyVariables>
-            <!-- Else one could take the port of a node that the other has killed, and is about to start again. -->
+            <!-- Separate port ranges, so that one JVM cannot take the port of a node that the other is about to restart. -->
             <jepsen.ports>${surefire.forkNumber}2000-${surefire.forkNumber}9999</jepsen.ports>
           </systemPropertyVariables>
         </configuration>
@@ -105,7 +105,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
-          <!-- Jars of an earlier build, maybe of other versions, must not stay on the class path. -->
+          <!-- Delete the jars of earlier builds, so that no other version stays on the class path. -->
           <execution>
             <id>clean-dist</id>
             <phase>prepare-package</phase>
@@ -126,7 +126,7 @@
             </goals>
             <configuration>
               <target>
-                <!-- Last of the jars: bin/jepsen takes its presence for a finished build. -->
+                <!-- Copy this jar last: bin/jepsen treats its presence as a finished build. -->
                 <copy file="${project.build.directory}/${project.build.finalName}.jar" todir="${project.build.directory}/dist/lib"/>
               </target>
             </configuration>

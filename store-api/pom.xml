@@ -12,7 +12,7 @@
 
   <artifactId>store-api</artifactId>
   <name>store-api</name>
-  <description>The public contract: the protocol and the Java client built on it</description>
+  <description>The public API: the protocol definitions and the Java client</description>
 
   <properties>
     <!-- The oldest versions that applications may use; see docs/reference/versions.md. The dependencies below are the
@@ -41,12 +41,12 @@
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
     </dependency>
-    <!-- Expressions of traffic policies: as proxies read them, and in linear time whatever somebody writes. -->
+    <!-- Regular expressions of traffic policies: the same syntax as in proxies, and linear matching time for any input. -->
     <dependency>
       <groupId>com.google.re2j</groupId>
       <artifactId>re2j</artifactId>
     </dependency>
-    <!-- The default transport of the client; whoever wants another excludes it. -->
+    <!-- The client's default transport. Applications can exclude it to use another. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
@@ -57,7 +57,7 @@
       <artifactId>grpc-inprocess</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Makes certificates. -->
+    <!-- Creates test certificates. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-pkitesting</artifactId>
@@ -152,8 +152,8 @@
           </additionalDependencies>
         </configuration>
       </plugin>
-      <!-- A program that was compiled against a released commit compiles and runs with this one. The messages of
-           store.v1 are compared field by field in store-server. -->
+      <!-- Checks source and binary compatibility with the released API. The messages of store.v1 are compared field by field
+           in store-server. -->
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>

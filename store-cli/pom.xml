@@ -12,7 +12,7 @@
 
   <artifactId>store-cli</artifactId>
   <name>store-cli</name>
-  <description>The command store</description>
+  <description>The store command line</description>
 
   <properties>
     <test.forks>1</test.forks>
@@ -25,7 +25,7 @@
       <groupId>dev.store</groupId>
       <artifactId>store-api</artifactId>
       <exclusions>
-        <!-- A command lives for one call: the OkHttp transport has less to load than Netty. -->
+        <!-- A command usually makes one request, and the OkHttp transport loads faster than Netty. -->
         <exclusion>
           <groupId>io.grpc</groupId>
           <artifactId>grpc-netty</artifactId>
@@ -36,7 +36,7 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-okhttp</artifactId>
     </dependency>
-    <!-- The buffers of the OkHttp transport's framing. -->
+    <!-- The buffers that the OkHttp transport's framing uses. -->
     <dependency>
       <groupId>com.squareup.okio</groupId>
       <artifactId>okio-jvm</artifactId>
@@ -45,7 +45,7 @@
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
     </dependency>
-    <!-- Makes certificates. -->
+    <!-- Creates test certificates. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
@@ -54,7 +54,7 @@
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-jdk18on</artifactId>
     </dependency>
-    <!-- Files of contexts that people have written. -->
+    <!-- Parses contexts files that users have edited. -->
     <dependency>
       <groupId>org.snakeyaml</groupId>
       <artifactId>snakeyaml-engine</artifactId>
@@ -63,13 +63,13 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
-    <!-- What members serve with. -->
+    <!-- The server-side transport, for tests. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Makes certificates. -->
+    <!-- Creates certificates for `store cert`. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-pkitesting</artifactId>
@@ -108,7 +108,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- What most commands need. The fewer jars there are to open, the sooner the JVM starts. -->
+          <!-- The jars that most commands need. The fewer jars the JVM opens, the faster it starts. -->
           <execution>
             <id>dist</id>
             <phase>package</phase>
@@ -122,7 +122,7 @@
               <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>
           </execution>
-          <!-- And what only streams (watch, lease keep-alive) need besides. -->
+          <!-- The additional jars for streaming commands (watch, lease keep-alive). -->
           <execution>
             <id>dist-streams</id>
             <phase>package</phase>
@@ -136,7 +136,7 @@
               <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>
           </execution>
-          <!-- And what only those need that make certificates. -->
+          <!-- The additional jars for commands that create certificates. -->
           <execution>
             <id>dist-certificates</id>
             <phase>package</phase>
@@ -174,7 +174,7 @@
               </target>
             </configuration>
           </execution>
-          <!-- Jars of an earlier build, maybe of other versions, must not stay on the class path. -->
+          <!-- Delete the jars of earlier builds, so that no other version stays on the class path. -->
           <execution>
             <id>clean-dist</id>
             <phase>prepare-package</phase>
@@ -195,9 +195,9 @@
             </goals>
             <configuration>
               <target>
-                <!-- Last of the jars: bin/store takes its presence for a finished build. -->
+                <!-- Copy this jar last: bin/store treats its presence as a finished build. -->
                 <copy file="${project.build.directory}/${project.build.finalName}.jar" todir="${project.build.directory}/dist/lib"/>
-                <!-- Class data of the former jars; bin/store makes it anew. -->
+                <!-- Delete the class archives of the previous jars. bin/store creates new ones. -->
                 <delete>
                   <fileset dir="${project.build.directory}/dist" includes="store-*" excludes="*/**"/>
                 </delete>

@@ -61,7 +61,7 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Benchmarks of package-private parts live beside their tests; `bin/bench micro` runs them. -->
+    <!-- Benchmarks of package-private classes are next to their tests. `bin/bench micro` runs them. -->
     <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
@@ -98,7 +98,7 @@
         <artifactId>forbiddenapis</artifactId>
         <version>3.10</version>
         <executions>
-          <!-- What every replica must compute alike may not look at clocks, chance or unordered collections. -->
+          <!-- The state machine must be deterministic: no clocks, random numbers or unordered collections. -->
           <execution>
             <id>deterministic</id>
             <phase>process-classes</phase>

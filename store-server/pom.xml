@@ -12,7 +12,7 @@
 
   <artifactId>store-server</artifactId>
   <name>store-server</name>
-  <description>The edge: the server process, its configuration, services and gateways</description>
+  <description>The server process: settings, services and protocol adapters</description>
 
   <properties>
     <!-- These tests mostly wait for elections and leases. With three JVMs, two cores were idle half of the time. -->
@@ -32,7 +32,7 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
     </dependency>
-    <!-- A key that can be replaced while it is in use. -->
+    <!-- Lets TLS keys be reloaded at run time. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-util</artifactId>
@@ -57,7 +57,7 @@
       <groupId>org.snakeyaml</groupId>
       <artifactId>snakeyaml-engine</artifactId>
     </dependency>
-    <!-- Contents of configuration entries: json, toml, schemas, search, diff. -->
+    <!-- For the contents of configuration entries: JSON, TOML, schemas, search and diff. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
@@ -82,7 +82,7 @@
       <groupId>io.github.java-diff-utils</groupId>
       <artifactId>java-diff-utils</artifactId>
     </dependency>
-    <!-- Questions and answers of DNS. -->
+    <!-- DNS message encoding. -->
     <dependency>
       <groupId>dnsjava</groupId>
       <artifactId>dnsjava</artifactId>
@@ -92,12 +92,12 @@
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-jdk18on</artifactId>
     </dependency>
-    <!-- Tokens of other issuers. -->
+    <!-- Verifies JWTs from external issuers. -->
     <dependency>
       <groupId>com.nimbusds</groupId>
       <artifactId>nimbus-jose-jwt</artifactId>
     </dependency>
-    <!-- What /metrics answers. -->
+    <!-- The Prometheus text format of /metrics. -->
     <dependency>
       <groupId>io.prometheus</groupId>
       <artifactId>prometheus-metrics-exposition-textformats</artifactId>
@@ -106,7 +106,7 @@
       <groupId>io.prometheus</groupId>
       <artifactId>prometheus-metrics-instrumentation-jvm</artifactId>
     </dependency>
-    <!-- Spans. -->
+    <!-- Exports traces. -->
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-exporter-otlp</artifactId>
@@ -124,26 +124,27 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>
-    <!-- What a collector of traces is sent. -->
+    <!-- The OTLP messages that a trace collector receives. -->
     <dependency>
       <groupId>io.opentelemetry.proto</groupId>
       <artifactId>opentelemetry-proto</artifactId>
       <version>${opentelemetry.proto.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- Makes certificates. -->
+    <!-- Creates test certificates. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-pkitesting</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- A client of the control plane. -->
+    <!-- An xDS client for tests. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-xds</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- All of Envoy's API, with what each field may hold: far too large for the server, which speaks a part of it. -->
+    <!-- Envoy's complete API with its field constraints, for tests. It is far too large for the server, which implements a
+         subset. -->
     <dependency>
       <groupId>io.envoyproxy.controlplane</groupId>
       <artifactId>api</artifactId>
@@ -156,13 +157,13 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Benchmarks of package-private parts live beside their tests; `bin/bench micro` runs them. -->
+    <!-- Benchmarks of package-private classes are next to their tests. `bin/bench micro` runs them. -->
     <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Shows that the rules of the build refuse what they should; without what it has for XPath, which would replace the JDK's. -->
+    <!-- For tests that the build's rules reject violations. Its XPath library is excluded, because it would replace the JDK's. -->
     <dependency>
       <groupId>com.puppycrawl.tools</groupId>
       <artifactId>checkstyle</artifactId>
@@ -235,7 +236,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <!-- Added below without the natives of platforms the launcher does not start on. -->
+              <!-- RocksDB is added below, without the native libraries of platforms that the launcher does not support. -->
               <excludeArtifactIds>rocksdbjni</excludeArtifactIds>
               <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
@@ -265,7 +266,7 @@
               </target>
             </configuration>
           </execution>
-          <!-- Jars of an earlier build, maybe of other versions, must not stay on the class path. -->
+          <!-- Delete the jars of earlier builds, so that no other version stays on the class path. -->
           <execution>
             <id>clean-dist</id>
             <phase>prepare-package</phase>
@@ -289,7 +290,7 @@
                 <jar destfile="${project.build.directory}/dist/lib/rocksdbjni-${rocksdb.version}.jar" modificationtime="01/01/2026 12:00 AM">
                   <zipfileset src="${org.rocksdb:rocksdbjni:jar}" excludes="META-INF/MANIFEST.MF,*.dll,*-musl.so,*linux32*,*ppc64le*,*s390x*,*riscv64*"/>
                 </jar>
-                <!-- Last: bin/store takes this jar's presence for a finished build. -->
+                <!-- Copy this jar last: bin/store treats its presence as a finished build. -->
                 <copy file="${project.build.directory}/${project.build.finalName}.jar" todir="${project.build.directory}/dist/lib"/>
               </target>
             </configuration>

@@ -15,7 +15,7 @@
   <description>An embedded Store for tests, with a JUnit extension and Spring Boot test support</description>
 
   <properties>
-    <!-- Each further test JVM would load the server again. -->
+    <!-- Each additional test JVM would load the server again. -->
     <test.forks>1</test.forks>
     <server.build>${project.basedir}/../store-server/target</server.build>
     <server.resources>${project.build.outputDirectory}/dev/store/testing/server</server.resources>
@@ -108,7 +108,7 @@
             <exclude>**/build-classpath.txt</exclude>
           </excludes>
           <archive>
-            <!-- Nearly all of it is jars, which are compressed already. -->
+            <!-- The content is mostly jars, which are already compressed. -->
             <compress>false</compress>
             <manifestEntries>
               <Automatic-Module-Name>store.testing</Automatic-Module-Name>

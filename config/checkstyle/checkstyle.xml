@@ -1,7 +1,7 @@
 <?xml version="1.0"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN"
     "https://checkstyle.org/dtds/configuration_1_3.dtd">
-<!-- Few rules, no suppressions by class name. Layout is the formatter's business. -->
+<!-- A few rules, with no suppressions by class name. Layout is left to the formatter. -->
 <module name="Checker">
   <property name="severity" value="error"/>
   <property name="fileExtensions" value="java"/>
@@ -11,7 +11,7 @@
   </module>
   <module name="FileTabCharacter"/>
 
-  <!-- Every package of the product has a package-info.java, and it says @NullMarked. -->
+  <!-- Every product package has a package-info.java with @NullMarked. -->
   <module name="JavadocPackage">
     <property name="id" value="packageInfo"/>
   </module>
@@ -44,11 +44,11 @@
     <module name="OuterTypeFilename"/>
     <module name="OneTopLevelClass"/>
     <module name="PackageName">
-      <!-- A package is named after one idea. -->
+      <!-- A package is named after its topic, not util, impl or the like. -->
       <property name="format" value="^dev\.store(\.(?!(utils?|impl|common|misc|helpers?)(\.|$))[a-z][a-z0-9]*)+$"/>
     </module>
     <module name="IllegalImport">
-      <!-- JSpecify is the one source of nullness annotations. -->
+      <!-- Only JSpecify's nullness annotations are allowed. -->
       <property name="illegalPkgs" value="javax.annotation, org.jetbrains.annotations, com.google.common.annotations, sun"/>
     </module>
     <module name="ImportControl">

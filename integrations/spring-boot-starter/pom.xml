@@ -13,10 +13,10 @@
 
   <artifactId>store-spring-boot-starter</artifactId>
   <name>store-spring-boot-starter</name>
-  <description>Configuration, discovery and locks of Store for applications of Spring Boot</description>
+  <description>Spring Boot starter for Store's configuration, service discovery and locks</description>
 
   <properties>
-    <!-- Each further test JVM would load the server again. -->
+    <!-- Each additional test JVM would load the server again. -->
     <test.forks>1</test.forks>
   </properties>
 
@@ -53,7 +53,7 @@
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-starter-loadbalancer</artifactId>
     </dependency>
-    <!-- Only where the application has them: an actuator, a web server. -->
+    <!-- Optional: used only if the application has an actuator or a web server. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>
@@ -64,7 +64,7 @@
       <artifactId>spring-boot-web-server</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Annotations of Spring Boot's classes, which the compiler looks up. -->
+    <!-- The compiler needs these annotations, which Spring Boot's classes carry. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
@@ -113,7 +113,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <!-- Spring binds settings to them. -->
+          <!-- Spring binds properties by parameter name. -->
           <parameters>true</parameters>
           <annotationProcessorPaths combine.children="append">
             <path>
@@ -128,7 +128,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
-      <!-- An application that was compiled against a released starter compiles and runs with this one. -->
+      <!-- Checks source and binary compatibility with the released starter. -->
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Names what the client needs; it is no module of the build. -->
+<!-- The dependencies of the xDS test client. This project is not part of the build. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.store.integrations</groupId>

@@ -21,8 +21,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "campaign",
         mixinStandardHelpOptions = true,
-        description =
-                "Repeat one workload and fault on fresh clusters until enough faults have taken effect.")
+        description = "Repeat one workload and fault on fresh clusters until enough faults have taken effect.")
 final class CampaignCommand implements Callable<Integer> {
     private static final int DEFAULT_SECONDS = 60;
 

@@ -105,7 +105,8 @@ final class CellOptions {
             return;
         }
         if (faults != FaultGroup.ALL || faults.faults().isEmpty()) {
-            throw new IllegalArgumentException("--fault: " + faults.word() + " is not available on this machine: " + obstacle);
+            throw new IllegalArgumentException(
+                    "--fault: " + faults.word() + " is not available on this machine: " + obstacle);
         }
         System.out.println("skipping some faults: " + obstacle);
     }

@@ -13,10 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** The command {@code jepsen check}. */
-@Command(
-        name = "check",
-        mixinStandardHelpOptions = true,
-        description = "Run the checkers on a saved history.")
+@Command(name = "check", mixinStandardHelpOptions = true, description = "Run the checkers on a saved history.")
 final class CheckCommand implements Callable<Integer> {
     @Parameters(paramLabel = "HISTORY", description = "A history.edn file.")
     private Path file = Path.of("history.edn");

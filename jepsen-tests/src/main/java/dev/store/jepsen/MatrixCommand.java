@@ -46,21 +46,22 @@ final class MatrixCommand implements Callable<Integer> {
             description = "Run only the cells whose name, workload:fault, matches. Default: all.")
     private @Nullable Pattern only;
 
-    @Option(names = "--time", paramLabel = "SECONDS", description = "The duration of each run. Default: set by the tier.")
+    @Option(
+            names = "--time",
+            paramLabel = "SECONDS",
+            description = "The duration of each run. Default: set by the tier.")
     private @Nullable Integer seconds;
 
     @Option(
             names = "--together",
-            description =
-                    "Run all workloads of a fault group on one cluster, each with its own history, until"
-                            + " every fault of the group has been injected. Takes about a tenth of the time.")
+            description = "Run all workloads of a fault group on one cluster, each with its own history, until"
+                    + " every fault of the group has been injected. Takes about a tenth of the time.")
     private boolean together;
 
     @Option(
             names = "--resume",
             paramLabel = "DIR",
-            description =
-                    "Resume the matrix in this directory: execute missing runs and repeat inconclusive ones.")
+            description = "Resume the matrix in this directory: execute missing runs and repeat inconclusive ones.")
     private @Nullable Path resume;
 
     @Option(
@@ -127,7 +128,8 @@ final class MatrixCommand implements Callable<Integer> {
             }
         }
         if (cells.isEmpty()) {
-            throw new IllegalArgumentException("--only " + pattern + " (expected: a pattern that matches at least one cell)");
+            throw new IllegalArgumentException(
+                    "--only " + pattern + " (expected: a pattern that matches at least one cell)");
         }
         return new MatrixPlan(
                 word(chosen), pattern.pattern(), time, options.nodes(), seed, !options.namespaces(), cells, together);

@@ -12,7 +12,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "models",
         mixinStandardHelpOptions = true,
-        description = "Run model-based tests of locks, services, configuration and the Java client with consecutive seeds.")
+        description =
+                "Run model-based tests of locks, services, configuration and the Java client with consecutive seeds.")
 final class ModelsCommand implements Callable<Integer> {
     private static final long SECONDS_A_MINUTE = 60;
 

@@ -10,9 +10,8 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "prepare",
         mixinStandardHelpOptions = true,
-        description =
-                "Create the initial data for runs with the same --nodes, --keys and --state-bytes,"
-                        + " unless it exists.")
+        description = "Create the initial data for runs with the same --nodes, --keys and --state-bytes,"
+                + " unless it exists.")
 final class PrepareCommand implements Callable<Integer> {
     @Mixin
     private CellOptions options = new CellOptions();

@@ -19,7 +19,11 @@ final class SeededBugsCommand implements Callable<Integer> {
     @Mixin
     private CellOptions options = new CellOptions();
 
-    @Option(names = "--only", paramLabel = "REGEX", defaultValue = ".*", description = "Test only the bugs whose name matches.")
+    @Option(
+            names = "--only",
+            paramLabel = "REGEX",
+            defaultValue = ".*",
+            description = "Test only the bugs whose name matches.")
     private Pattern only = Pattern.compile(".*");
 
     @Option(

@@ -38,8 +38,7 @@ record AppendTxn(Call call, Map<String, List<Long>> appends, Map<String, List<Lo
         SightingText.list(read).forEach(element -> elements.add(SightingText.number(element)));
         int before = elements.size() - own.size();
         if (before < 0 || !elements.subList(before, elements.size()).equals(own)) {
-            throw new IllegalArgumentException(
-                    "a transaction did not read its own appends, " + own + ": " + call);
+            throw new IllegalArgumentException("a transaction did not read its own appends, " + own + ": " + call);
         }
         return List.copyOf(elements.subList(0, before));
     }

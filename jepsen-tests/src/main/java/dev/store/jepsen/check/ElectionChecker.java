@@ -27,7 +27,8 @@ public final class ElectionChecker {
                 long token = SightingText.number(parts.get(0));
                 String owner = String.valueOf(parts.get(1));
                 if (token < last) {
-                    problems.add(call.key() + ": the leader with token " + token + " was observed after the one with token " + last);
+                    problems.add(call.key() + ": the leader with token " + token
+                            + " was observed after the one with token " + last);
                 }
                 String other = owners.putIfAbsent(call.key() + "/" + token, owner);
                 if (other != null && !other.equals(owner)) {

@@ -90,7 +90,8 @@ public final class FencingChecker {
             if (call.f().equals("lock") && call.outcome() == OpType.OK && mark != null) {
                 Long end = ended.get(mark.toString());
                 if (end != null && end <= call.number("revision")) {
-                    problems.add("a lock was granted although its lease had expired or been revoked at revision " + end + ": " + call);
+                    problems.add("a lock was granted although its lease had expired or been revoked at revision " + end
+                            + ": " + call);
                 }
             }
         }

@@ -123,8 +123,8 @@ public final class HoldersChecker {
                 }
             }
             if (greatest != null && greatest.number("token") > call.number("token")) {
-                problems.add(
-                        "a token is lower than one that was granted before it was requested: " + greatest + " and " + call);
+                problems.add("a token is lower than one that was granted before it was requested: " + greatest + " and "
+                        + call);
             }
         }
     }

@@ -46,8 +46,7 @@ public final class RevisionOrderChecker {
             switch (call.f()) {
                 case "read", "local-read" -> {
                     if (!at.equals(text(call.answer()))) {
-                        problems.add("a read did not return the value at its revision, which is " + at + ": "
-                                + call);
+                        problems.add("a read did not return the value at its revision, which is " + at + ": " + call);
                     }
                 }
                 case "write", "delete" -> {

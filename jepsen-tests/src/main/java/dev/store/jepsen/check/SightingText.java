@@ -51,7 +51,9 @@ public final class SightingText {
                             new Sighting.Events(readChanges(parts.get(2)), Boolean.TRUE.equals(parts.get(1)));
                         case "progress" -> new Sighting.Progress(number(parts.get(1)));
                         case "compacted" -> new Sighting.Compacted(number(parts.get(1)));
-                        default -> throw new IllegalArgumentException(kind + " (expected: began, events, progress or compacted)");
+                        default ->
+                            throw new IllegalArgumentException(
+                                    kind + " (expected: began, events, progress or compacted)");
                     });
         }
         return sightings;

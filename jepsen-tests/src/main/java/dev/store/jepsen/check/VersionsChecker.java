@@ -86,8 +86,8 @@ public final class VersionsChecker {
             last = Math.max(last, version);
         }
         if (last < newest.getOrDefault(entry, 0L)) {
-            problems.add(entry + ": a subscriber stopped at version " + last + " (expected: "
-                    + newest.get(entry) + ")");
+            problems.add(
+                    entry + ": a subscriber stopped at version " + last + " (expected: " + newest.get(entry) + ")");
         }
     }
 }

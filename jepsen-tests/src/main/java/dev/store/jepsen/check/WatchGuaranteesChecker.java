@@ -11,10 +11,10 @@ import java.util.function.Predicate;
  * docs/reference/guarantees.md.
  */
 public final class WatchGuaranteesChecker {
-    private static final String ORDERED =
-            "Ordered: events arrive in revision order";
+    private static final String ORDERED = "Ordered: events arrive in revision order";
     private static final String UNIQUE = "Unique: no event is delivered twice";
-    private static final String RELIABLE = "Reliable: no event is skipped; a watcher that saw a and c also saw b between them";
+    private static final String RELIABLE =
+            "Reliable: no event is skipped; a watcher that saw a and c also saw b between them";
     private static final String ATOMIC = "Atomic: all events of a revision arrive in one batch";
     private static final String RESUMABLE =
             "Resumable: a watch from the last seen revision + 1 continues without gaps or duplicates";

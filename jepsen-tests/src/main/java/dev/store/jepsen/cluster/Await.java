@@ -45,7 +45,8 @@ public final class Await {
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         } while (System.nanoTime() < deadline);
-        throw new RigException("waiting for " + what + " timed out after " + limit + (last == null ? "" : ": " + last), last);
+        throw new RigException(
+                "waiting for " + what + " timed out after " + limit + (last == null ? "" : ": " + last), last);
     }
 
     /** Sleeps for a fixed time, such as the duration of a fault or the interval between requests. */

@@ -88,8 +88,8 @@ public final class Disk implements AutoCloseable {
             boolean kept = Files.exists(synced) && Files.size(synced) == CANARY_BYTES;
             boolean lost = !Files.exists(unsynced) || Files.size(unsynced) == 0;
             if (!kept || !lost) {
-                throw new RigException("the simulated power loss did not work: the synced file is " + (kept ? "there" : "gone")
-                        + ", the unsynced file is " + (lost ? "gone" : "there"));
+                throw new RigException("the simulated power loss did not work: the synced file is "
+                        + (kept ? "there" : "gone") + ", the unsynced file is " + (lost ? "gone" : "there"));
             }
             Files.delete(synced);
         } catch (IOException e) {

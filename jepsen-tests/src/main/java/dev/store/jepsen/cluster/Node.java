@@ -285,7 +285,8 @@ public final class Node implements AutoCloseable {
         Process ending = running();
         try {
             if (!ending.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new RigException(name + " is still running after " + limit + "; the last lines of its log:\n" + logTail(20));
+                throw new RigException(
+                        name + " is still running after " + limit + "; the last lines of its log:\n" + logTail(20));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -59,7 +59,8 @@ public record PreparedState(Path folder) {
             return state;
         }
         Node.deleteTree(state.folder);
-        out.println("preparing " + keys + " keys with " + stateBytes + " bytes for this and later runs in " + state.folder);
+        out.println(
+                "preparing " + keys + " keys with " + stateBytes + " bytes for this and later runs in " + state.folder);
         Layout layout = new Layout(
                 nodes,
                 Map.of("history.keep-time", "0s"),

@@ -47,8 +47,8 @@ public record History(List<Op> ops) {
                 Op begin = open.remove(op.process());
                 Integer place = places.get(op.process());
                 if (begin == null || place == null) {
-                    throw new IllegalArgumentException(
-                            "process " + op.process() + " completes an operation that it did not invoke at index " + op.index());
+                    throw new IllegalArgumentException("process " + op.process()
+                            + " completes an operation that it did not invoke at index " + op.index());
                 }
                 calls.set(place, new Call(begin, op));
             }

@@ -65,8 +65,7 @@ final class BulkHarm {
         });
         long after = count(scene, prefix);
         if (after != 0 && after != before) {
-            throw new RigException(
-                    "a deletion of " + before + " entries was " + answer + ", and " + after + " remain");
+            throw new RigException("a deletion of " + before + " entries was " + answer + ", and " + after + " remain");
         }
         return "a deletion of " + before + " entries was " + answer;
     }
@@ -85,7 +84,8 @@ final class BulkHarm {
             var unused = owner.leases().keepAlive(lease);
             put(scene, Limits.LEASE_KEYS, lease);
         }
-        Await.until(Scene.HEAL, "the expiry of a lease with the maximum number of keys", () -> count(scene, PREFIX) == 0);
+        Await.until(
+                Scene.HEAL, "the expiry of a lease with the maximum number of keys", () -> count(scene, PREFIX) == 0);
         return Limits.LEASE_KEYS + " entries expired with their lease";
     }
 

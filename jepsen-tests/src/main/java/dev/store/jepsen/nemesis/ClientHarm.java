@@ -53,7 +53,8 @@ final class ClientHarm {
                         scene.cluster(), "lock", lock, "--ttl", TTL_SECONDS + "s", "--timeout", PATIENCE);
                 ClientProcess watcher = ClientProcess.start(
                         scene.cluster(), "watch", "", "--from-key", "-o", "json", "--timeout", PATIENCE)) {
-            owner.await(Scene.HEAL, lock + " to be held", () -> holder(scene, lock).isPresent());
+            owner.await(
+                    Scene.HEAL, lock + " to be held", () -> holder(scene, lock).isPresent());
             watcher.await(Scene.HEAL, "a watch", () -> WatchOutput.begun(watcher.lines()));
             LockHolder held = Await.answer(Scene.HEAL, "the owner of " + lock, () -> holder(scene, lock));
 
@@ -61,7 +62,8 @@ final class ClientHarm {
             owner.kill();
             watcher.kill();
 
-            LockResponse next = Await.answer(Scene.HEAL, lock + " to be granted to another owner", () -> lockNext(scene, lock));
+            LockResponse next =
+                    Await.answer(Scene.HEAL, lock + " to be granted to another owner", () -> lockNext(scene, lock));
             Duration after = Duration.ofNanos(System.nanoTime() - left.askedNanos());
             if (after.compareTo(left.time()) < 0) {
                 throw new RigException(lock + " was granted to another owner after " + after.toMillis()
@@ -69,7 +71,8 @@ final class ClientHarm {
                         + left.time().toMillis() + " ms left");
             }
             if (next.getToken() <= held.getToken()) {
-                throw new RigException(lock + ": token " + next.getToken() + " is not greater than the previous token " + held.getToken());
+                throw new RigException(lock + ": token " + next.getToken() + " is not greater than the previous token "
+                        + held.getToken());
             }
             unlock(scene, lock, next);
             return owner + " and " + watcher + " were killed; the lock, whose lease had "

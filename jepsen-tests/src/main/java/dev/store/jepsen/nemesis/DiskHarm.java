@@ -20,7 +20,8 @@ final class DiskHarm {
                 throw new NoBiteException(free + " bytes free on " + victim + ": the fault had no effect");
             }
             scene.last(3_000, 6_000);
-            return victim.name() + " had " + free + " bytes free, and " + (victim.isRunning() ? "is running" : "has exited");
+            return victim.name() + " had " + free + " bytes free, and "
+                    + (victim.isRunning() ? "is running" : "has exited");
         } finally {
             victim.disk().free();
             scene.last(500, 1_000);

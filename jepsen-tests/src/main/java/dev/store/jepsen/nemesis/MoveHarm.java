@@ -52,7 +52,8 @@ final class MoveHarm {
         scene.cluster().awaitReady(Scene.HEAL);
         Set<String> now = endpoints(victims);
         if (now.stream().anyMatch(before::contains)) {
-            throw new NoBiteException("addresses " + now + " overlap the previous addresses " + before + ": the fault had no effect");
+            throw new NoBiteException(
+                    "addresses " + now + " overlap the previous addresses " + before + ": the fault had no effect");
         }
         Await.until(Scene.HEAL, "members at " + now + " instead of " + before, () -> {
             Set<String> listed = listed(scene);

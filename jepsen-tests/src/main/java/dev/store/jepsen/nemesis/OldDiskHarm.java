@@ -64,7 +64,8 @@ final class OldDiskHarm {
         replaced.wipe();
         replaced.useData(present);
         ahead.forEach(Node::start);
-        return "the old disk of " + replaced.name() + " was started together with " + ProcessHarm.names(behind) + " and " + end;
+        return "the old disk of " + replaced.name() + " was started together with " + ProcessHarm.names(behind)
+                + " and " + end;
     }
 
     private static long put(Cluster cluster) {

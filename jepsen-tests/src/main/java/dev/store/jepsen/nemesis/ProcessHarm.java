@@ -61,8 +61,8 @@ final class ProcessHarm {
             int code = node.terminate(TERMINATION);
             proof.append(' ').append(node.name()).append(':').append(code);
             if (code != 0) {
-                throw new RigException(
-                        node + " exited with code " + code + " on SIGTERM (expected: 0); the last lines of its log:\n" + node.logTail(20));
+                throw new RigException(node + " exited with code " + code
+                        + " on SIGTERM (expected: 0); the last lines of its log:\n" + node.logTail(20));
             }
             node.start();
             scene.cluster().awaitReady(Scene.HEAL);

@@ -49,7 +49,8 @@ final class RestoreHarm {
             node.start();
             Members.join(cluster, node);
         }
-        return "restored as " + name + " at revision " + now + "; the old cluster had reached " + before + " before it was lost";
+        return "restored as " + name + " at revision " + now + "; the old cluster had reached " + before
+                + " before it was lost";
     }
 
     private static void run(StoreCommand store, String... arguments) {

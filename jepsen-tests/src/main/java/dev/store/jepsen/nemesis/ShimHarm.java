@@ -54,7 +54,10 @@ final class ShimHarm {
         victim.kill();
         victim.shim().heal();
         victim.start();
-        return bitten(before, victim.shim().shifted(), "shifted clock reads by " + victim.name() + ", started " + by + " off");
+        return bitten(
+                before,
+                victim.shim().shifted(),
+                "shifted clock reads by " + victim.name() + ", started " + by + " off");
     }
 
     static String slowSyncs(Scene scene) {

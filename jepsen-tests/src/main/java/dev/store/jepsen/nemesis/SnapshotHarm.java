@@ -31,8 +31,8 @@ final class SnapshotHarm {
             follower.kill();
         }
         follower.start();
-        return follower.name() + " had applied index " + applied + ", the log of " + leader.name() + " starts at index " + first
-                + ", killed " + kills + " times while catching up";
+        return follower.name() + " had applied index " + applied + ", the log of " + leader.name() + " starts at index "
+                + first + ", killed " + kills + " times while catching up";
     }
 
     /** Writes until the leader has purged entries that the follower lacks, which makes a snapshot necessary. */

@@ -108,9 +108,8 @@ public final class Page {
                         .add(strike.silenceSeconds());
             }
         }
-        StringBuilder table =
-                new StringBuilder("<details><summary>Longest time without a successful operation, by"
-                        + " fault</summary><table><tr><th>fault</th><th>count</th><th>median, s</th><th>max, s</th></tr>");
+        StringBuilder table = new StringBuilder("<details><summary>Longest time without a successful operation, by"
+                + " fault</summary><table><tr><th>fault</th><th>count</th><th>median, s</th><th>max, s</th></tr>");
         byFault.forEach((name, silences) -> {
             Collections.sort(silences);
             table.append(String.format(

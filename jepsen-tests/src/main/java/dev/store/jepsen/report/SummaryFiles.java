@@ -80,9 +80,8 @@ public final class SummaryFiles {
     }
 
     private static void rows(Summary summary, StringBuilder text) {
-        text.append(
-                "\n## Cells\n\n| workload | fault | runs | operations | unknown | faults | longest"
-                        + " outage, s | verdict |");
+        text.append("\n## Cells\n\n| workload | fault | runs | operations | unknown | faults | longest"
+                + " outage, s | verdict |");
         text.append("\n|---|---|--:|--:|--:|--:|--:|---|\n");
         for (Summary.Row row : summary.rows()) {
             text.append(String.format(

@@ -39,7 +39,8 @@ public final class Judge {
     public static WorkloadKind workload(History history) {
         List<Call> found = history.calls("run");
         if (found.isEmpty()) {
-            throw new IllegalArgumentException("the history has no run operation (expected: one, which names the workload)");
+            throw new IllegalArgumentException(
+                    "the history has no run operation (expected: one, which names the workload)");
         }
         return WorkloadKind.of(found.get(0).key());
     }

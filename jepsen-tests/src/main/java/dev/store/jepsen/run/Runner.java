@@ -179,8 +179,7 @@ public final class Runner {
         }
         long least = (long) cell.workload().floor() * cell.seconds() / 2;
         if (figures.ok() < least) {
-            reasons.add(
-                    "too few operations: " + figures.ok() + " succeeded (expected: at least " + least + ")");
+            reasons.add("too few operations: " + figures.ok() + " succeeded (expected: at least " + least + ")");
             return Outcome.Status.INVALID_RUN;
         }
         if (cell.faults() != FaultGroup.NONE && figures.bites() == 0) {

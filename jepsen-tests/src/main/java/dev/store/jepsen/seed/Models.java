@@ -60,8 +60,11 @@ public record Models(Path folder, List<Path> patches) {
             return switch (code) {
                 case 0 -> true;
                 case 1 -> false;
-                case 2 -> throw new IllegalArgumentException("--only: " + faces + " (expected: a pattern that matches a model's name)");
-                default -> throw new RigException("the models exited with code " + code + "; see " + folder + "/log.txt");
+                case 2 ->
+                    throw new IllegalArgumentException(
+                            "--only: " + faces + " (expected: a pattern that matches a model's name)");
+                default ->
+                    throw new RigException("the models exited with code " + code + "; see " + folder + "/log.txt");
             };
         } catch (IOException e) {
             throw new RigException("cannot run the models in " + folder, e);

@@ -11,7 +11,8 @@ public final class Plans {
 
     static <T> T read(Path file, Class<T> type) {
         if (!Files.exists(file)) {
-            throw new IllegalArgumentException("--resume: no " + file + " (expected: the output directory of an interrupted matrix or campaign)");
+            throw new IllegalArgumentException(
+                    "--resume: no " + file + " (expected: the output directory of an interrupted matrix or campaign)");
         }
         return JsonFile.read(file, type);
     }

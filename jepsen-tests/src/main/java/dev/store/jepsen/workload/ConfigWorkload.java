@@ -66,8 +66,9 @@ public final class ConfigWorkload extends ClientsWorkload {
         // Publish once more, so that no cancelled request can take effect afterwards.
         for (int entry = 0; entry < ENTRIES; entry++) {
             int last = entry;
-            Await.until(Await.PATIENCE, "the final publication", () -> publish(stores.get(0), calls, last, asked -> asked)
-                    .isPresent());
+            Await.until(
+                    Await.PATIENCE, "the final publication", () -> publish(stores.get(0), calls, last, asked -> asked)
+                            .isPresent());
         }
         for (int i = 0; i < SUBSCRIBERS; i++) {
             ConfigFollower follower = followers.get(i);

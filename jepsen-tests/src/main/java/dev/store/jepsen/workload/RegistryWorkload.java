@@ -156,11 +156,14 @@ public final class RegistryWorkload extends ClientsWorkload {
         }
         try {
             Await.until(
-                    Await.PATIENCE, "the removal of all instances whose registration was cancelled", () -> left().filter(List::isEmpty)
-                            .isPresent());
+                    Await.PATIENCE,
+                    "the removal of all instances whose registration was cancelled",
+                    () -> left().filter(List::isEmpty).isPresent());
         } catch (RigException e) {
             throw new RigException(
-                    e.getMessage() + "; remaining: " + left().map(Object::toString).orElse("no response"), e);
+                    e.getMessage() + "; remaining: "
+                            + left().map(Object::toString).orElse("no response"),
+                    e);
         }
     }
 

@@ -16,12 +16,14 @@ class ElectionCheckerTest {
 
     @Test
     void aLeaderThatComesBackFromThePastIsCaught() {
-        assertThat(check(seen(0, led(5, "b"), led(3, "a")))).anyMatch(problem -> problem.contains("after the one with token 5"));
+        assertThat(check(seen(0, led(5, "b"), led(3, "a"))))
+                .anyMatch(problem -> problem.contains("after the one with token 5"));
     }
 
     @Test
     void twoLeadersOfOneTokenAreCaught() {
-        assertThat(check(seen(0, led(5, "b")), seen(2, led(5, "a")))).anyMatch(problem -> problem.contains("belongs to both"));
+        assertThat(check(seen(0, led(5, "b")), seen(2, led(5, "a"))))
+                .anyMatch(problem -> problem.contains("belongs to both"));
     }
 
     private static List<String> check(Call... calls) {

@@ -68,7 +68,8 @@ class FencingCheckerTest {
         Told lock = Told.call("lock", "lock/0", "owner", 0).with(Map.of("mark", "lock/mark/1"));
 
         assertThat(check(timeline, lock.ok(1, 5L, at(5)))).isEmpty();
-        assertThat(check(timeline, lock.ok(1, 5L, at(6)))).anyMatch(problem -> problem.contains("lease had expired or been revoked"));
+        assertThat(check(timeline, lock.ok(1, 5L, at(6))))
+                .anyMatch(problem -> problem.contains("lease had expired or been revoked"));
     }
 
     private static List<String> check(Timeline timeline, Call... calls) {

@@ -56,7 +56,10 @@ class RightsCheckerTest {
 
     @Test
     void aWriteThatWasRefusedInSpiteOfTheRightIsCaught() {
-        assertThat(problems(refused(1, 2))).singleElement().asString().startsWith("a write was denied despite the permission");
+        assertThat(problems(refused(1, 2)))
+                .singleElement()
+                .asString()
+                .startsWith("a write was denied despite the permission");
         assertThat(problems(allow(3, 5, false, 7), allow(6, 8, true, 9), refused(9, 10)))
                 .hasSize(1);
         assertThat(problems(allow(3, 5, false, 7), allow(6, 8, true, 9), refused(7, 10)))

@@ -53,7 +53,8 @@ class NodeClientTest {
 
         link.close();
         ManagedChannel channel = (ManagedChannel) client.channel();
-        Await.until(Await.PATIENCE, "the loss of the connection", () -> channel.getState(false) != ConnectivityState.READY);
+        Await.until(
+                Await.PATIENCE, "the loss of the connection", () -> channel.getState(false) != ConnectivityState.READY);
         client.close();
         Await.pass(LONGER_THAN_SHARED_THREADS_LIVE);
         slow.goesOn.complete(null);

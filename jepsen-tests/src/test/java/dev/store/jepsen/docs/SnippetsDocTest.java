@@ -29,7 +29,9 @@ class SnippetsDocTest {
                 .hasSizeGreaterThan(30)
                 .filteredOn(snippet -> snippet.notRun().isEmpty())
                 .allSatisfy(snippet -> assertThat(snippet.language())
-                        .as("%s (expected: a language that the tests run, or <!-- not run: WHY --> above the block)", snippet)
+                        .as(
+                                "%s (expected: a language that the tests run, or <!-- not run: WHY --> above the block)",
+                                snippet)
                         .isIn("", "yaml", "java", "xml", "markdown"));
     }
 

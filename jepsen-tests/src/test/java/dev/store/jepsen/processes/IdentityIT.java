@@ -105,8 +105,10 @@ class IdentityIT {
         replaced.start();
         third.start();
 
-        Await.until(Await.PATIENCE, "the problem in the status", () -> third.client().status().getProblemsList().stream()
-                .anyMatch(problem -> problem.contains("\"" + replaced.name() + "\" is not who runs at its address")));
+        Await.until(
+                Await.PATIENCE, "the problem in the status", () -> third.client().status().getProblemsList().stream()
+                        .anyMatch(problem ->
+                                problem.contains("\"" + replaced.name() + "\" is not who runs at its address")));
         assertThatThrownBy(() -> get(third.client())).hasMessageContaining("no leader");
 
         replaced.kill();

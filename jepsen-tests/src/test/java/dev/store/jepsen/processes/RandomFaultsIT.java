@@ -131,7 +131,9 @@ class RandomFaultsIT {
         if (!valid) {
             history.writeTo(Path.of("target", "failures", "history-" + seed));
         }
-        assertThat(ok).as("too few successful operations for a conclusive run; %s", summary).isGreaterThanOrEqualTo(THIN);
+        assertThat(ok)
+                .as("too few successful operations for a conclusive run; %s", summary)
+                .isGreaterThanOrEqualTo(THIN);
         assertThat(verdicts).as(summary).allMatch(Verdict::valid);
     }
 

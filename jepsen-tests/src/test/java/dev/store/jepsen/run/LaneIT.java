@@ -36,7 +36,10 @@ class LaneIT {
 
                 lane.close();
 
-                Await.until(Duration.ofMinutes(1), "the closing of the proxies of " + kind.word(), () -> before.containsAll(proxies()));
+                Await.until(
+                        Duration.ofMinutes(1),
+                        "the closing of the proxies of " + kind.word(),
+                        () -> before.containsAll(proxies()));
             }
             assertThat(seen).hasSizeGreaterThan(before.size());
         }

@@ -80,7 +80,8 @@ final class Envoy implements AutoCloseable {
             Await.until(Mesh.TIMEOUT, host + path + " to reach " + expected, () -> reached(host, path) == expected);
         } catch (RuntimeException e) {
             throw new AssertionError(
-                    e.getMessage() + ", but got " + reached(host, path) + "; the last lines of Envoy's log:\n" + process.logTail(),
+                    e.getMessage() + ", but got " + reached(host, path) + "; the last lines of Envoy's log:\n"
+                            + process.logTail(),
                     e);
         }
     }

@@ -255,7 +255,8 @@ class EnvoyIT {
 
         mesh.publish("reports", VERSIONS + "routes: [{target: {subset: canary}}]");
         running.await("reports", "/", canary);
-        Await.until(Mesh.TIMEOUT, "a status without xDS problems", () -> !problems().contains("xDS"));
+        Await.until(
+                Mesh.TIMEOUT, "a status without xDS problems", () -> !problems().contains("xDS"));
     }
 
     private String problems() {
