@@ -57,7 +57,7 @@ class ListAppendCheckerTest {
 
     @Test
     void anElementTwiceIsCaught() {
-        caught("twice", txn(0, 1, append("x", 1)), txn(2, 3, read("x", 1, 1)));
+        caught("a duplicate element", txn(0, 1, append("x", 1)), txn(2, 3, read("x", 1, 1)));
     }
 
     @Test

@@ -47,7 +47,7 @@ class SetFullCheckerTest {
 
     @Test
     void anElementThatIsThereTwiceIsCaught() {
-        caught("twice", add(1, 0).ok(1, 1L), read(2, 3, 1L, 1L));
+        caught("a duplicate element", add(1, 0).ok(1, 1L), read(2, 3, 1L, 1L));
     }
 
     private void caught(String problem, Call... calls) {
