@@ -1,7 +1,7 @@
 import java.util.Hashtable;
 import javax.naming.directory.InitialDirContext;
 
-/** Looks a name up with what each JDK has: `java Lookup.java NAME TYPE PORT…`. */
+/** Looks up a name with the JDK's own DNS provider: `java Lookup.java NAME TYPE PORT…`. */
 class Lookup {
     public static void main(String[] args) throws Exception {
         StringBuilder urls = new StringBuilder();

@@ -1,4 +1,4 @@
-"""What each check has: a service of its own, and the proxy of its class."""
+"""The base class of the Envoy tests. Each test has its own service, and each test class shares one proxy."""
 import itertools
 import threading
 import unittest
@@ -17,7 +17,7 @@ class Check(unittest.TestCase):
     def setUpClass(cls):
         cls.envoy = Envoy(cls.__name__, "--zone", "a", api=cls.api)
         cls.addClassCleanup(cls.envoy.end)
-        until("Envoy listens", lambda: cls.envoy.call("nobody").status == 404, seconds=60)
+        until("Envoy is listening", lambda: cls.envoy.call("nobody").status == 404, seconds=60)
 
     def setUp(self):
         self.service, self.steered = f"service-{next(NUMBERS)}", False
@@ -27,7 +27,7 @@ class Check(unittest.TestCase):
         refusals = self.envoy.count("update_rejected")
         if self.steered:
             store("traffic", "delete", self.service)
-        self.assertEqual(refusals, self.refusals, "Envoy has refused something")
+        self.assertEqual(refusals, self.refusals, "Envoy rejected a configuration update")
 
     def instance(self, name, *flags, **manner):
         instance = Instance(name, **manner).register(self.service, *flags)
@@ -36,11 +36,11 @@ class Check(unittest.TestCase):
         return instance
 
     def known(self, port):
-        until("the instance is known", lambda: f"{self.service}::127.0.0.1:{port}" in self.envoy.admin("/clusters"))
-        until("it has a route", lambda: f'"{self.service}"' in self.envoy.admin("/config_dump?resource=dynamic_route_configs"))
+        until("Envoy knows the instance", lambda: f"{self.service}::127.0.0.1:{port}" in self.envoy.admin("/clusters"))
+        until("Envoy has a route", lambda: f'"{self.service}"' in self.envoy.admin("/config_dump?resource=dynamic_route_configs"))
 
     def steer(self, policy="", routes=""):
-        """Publishes a policy, and waits for it by a route that only this version has."""
+        """Publishes a policy, and waits until Envoy serves a marker route that only this version has."""
         mark = f"/version-{next(NUMBERS)}"
         marked = f"{{match: {{path: {mark}}}, redirect: {{path: /}}, rateLimit: {{requests: 1000}}}}"
         store("traffic", "apply", self.service, "-f", "-", text=f"{policy}\nroutes: [{marked}, {routes}]")

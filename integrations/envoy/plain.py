@@ -1,4 +1,4 @@
-"""Envoy with an open cluster of three."""
+"""Tests Envoy against a three-node cluster without TLS or access control."""
 import json
 import os
 import signal
@@ -58,7 +58,7 @@ class Routes(Check):
             {match: {path: /moved}, redirect: {host: other, path: /here, status: 308, https: true}}""")
         self.call("/v1/pay?id=7")
         self.assertEqual((self.old.requests[-1].path, self.old.requests[-1].headers["host"]), ("/pay?id=7", "inner"))
-        until("a copy has come", lambda: any("pay" in seen.path for seen in self.new.requests))
+        until("the mirrored request has arrived", lambda: any("pay" in seen.path for seen in self.new.requests))
         self.call("/rest?id=8")
         self.assertEqual(self.old.requests[-1].path, "/found?id=8")
         moved = self.call("/moved")
@@ -76,7 +76,7 @@ class Routes(Check):
 
     def test_a_service_may_be_called_store(self):
         self.old.register("store")
-        until("it is reached", lambda: self.envoy.call("store").instance == "old")
+        until("the service is reachable", lambda: self.envoy.call("store").instance == "old")
 
     def test_a_gray_policy_steers_only_the_proxies_that_it_chooses(self):
         self.steer(VERSIONS, "{target: {subset: old}}")
@@ -155,7 +155,7 @@ class Resilience(Check):
         ill = self.instance("ill")
         self.steer("ejection: {afterFailures: 2, time: 1m}")
         ill.status = 500
-        until("it is left out", lambda: self.tally(2) == {"well": 2})
+        until("the failing instance is ejected", lambda: self.tally(2) == {"well": 2})
         self.assertEqual(self.tally(50), {"well": 50})
 
     def test_rates_are_limited_and_faults_injected(self):
@@ -225,15 +225,15 @@ class Changes(Check):
         for i in range(9):
             new = Instance(f"new-{i}")
             self.addCleanup(new.die)
-            # By HTTP: a command takes longer to end than what is measured.
+            # Use HTTP, because a command takes longer to exit than the delay that is measured.
             said = {"ID": new.name, "Name": self.service, "Address": "127.0.0.1", "Port": new.server_port}
             request(BASE_PORT, "PUT", "/v1/agent/service/register", {}, json.dumps(said))
             written = time.monotonic()
-            until("it is called", lambda: self.call().instance == new.name)
+            until("the new instance gets calls", lambda: self.call().instance == new.name)
             delays.append(time.monotonic() - written)
             request(BASE_PORT, "PUT", f"/v1/agent/service/deregister/{new.name}", {})
-            until("it is called no more", lambda: self.tally(4) == {"first": 4})
-        print(f"after {1000 * median(delays):.0f} ms at the median ", end="", flush=True)
+            until("the removed instance gets no calls", lambda: self.tally(4) == {"first": 4})
+        print(f"median delay {1000 * median(delays):.0f} ms ", end="", flush=True)
 
     def test_another_member_takes_over_and_tells_what_was_missed(self):
         self.instance("old", "--version", "1")
@@ -247,7 +247,7 @@ class Changes(Check):
               text=VERSIONS + "\nbalancing: random\nroutes: [{target: {subset: new}}]")
         self.envoy.process.send_signal(signal.SIGCONT)
         self.addCleanup(store, "cluster", "restart", member)
-        # Only by delta does a proxy say which clusters it has, and so keep them until it has the new routes.
+        # Only with delta xDS does a proxy report its clusters, which lets it keep them until it has the new routes.
         with self.no_call_fails() if self.api == "DELTA_GRPC" else nullcontext():
             until("the new policy is in use", lambda: self.call().instance == "new")
             until("the old cluster is gone", lambda: f"{self.service}#old" not in self.envoy.admin("/clusters"))

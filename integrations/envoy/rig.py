@@ -1,4 +1,4 @@
-"""What the checks stand on: the command line, instances that say what they were asked, and Envoy."""
+"""Test support: the command line, backend instances that record their requests, and an Envoy process."""
 import http.client
 import json
 import os
@@ -12,7 +12,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 WORK = os.environ["WORK"]
 BASE_PORT = int(os.environ["BASE_PORT"])
-# Less than the 15 s after which Envoy goes on without what it waits for.
+# Shorter than the 15 s after which Envoy stops waiting for a resource and continues without it.
 PATIENCE_SECONDS = 10
 
 Answer = namedtuple("Answer", "status headers instance")
@@ -30,7 +30,7 @@ def until(what, holds, seconds=PATIENCE_SECONDS):
     end = time.monotonic() + seconds
     while not holds():
         if time.monotonic() > end:
-            raise AssertionError(f"not within {seconds} s: {what}\n{store('xds', 'clients', '-o', 'json')}")
+            raise AssertionError(f"timed out after {seconds} s waiting until {what}\n{store('xds', 'clients', '-o', 'json')}")
         time.sleep(0.002)
 
 
@@ -62,7 +62,7 @@ class Answering(BaseHTTPRequestHandler):
 
 
 class Instance(ThreadingHTTPServer):
-    """Answers with its name, and keeps the requests. It may be slow, or fail."""
+    """A backend that responds with its name and records the requests. It can be made slow or failing."""
 
     request_queue_size = 128
 
@@ -83,11 +83,11 @@ class Instance(ThreadingHTTPServer):
         self.server_close()
 
     def handle_error(self, request, address):
-        """A proxy hangs up on who is late."""
+        """Ignores errors, since a proxy closes the connection to a backend that responds too late."""
 
 
 class Envoy:
-    """Started with the file that `store xds bootstrap` prints, and a port at which the checks ask how it stands."""
+    """An Envoy process, started with the file that `store xds bootstrap` prints, plus an admin port for the tests."""
 
     def __init__(self, node, *flags, api="DELTA_GRPC"):
         with socket.create_server(("127.0.0.1", 0)) as one, socket.create_server(("127.0.0.1", 0)) as other:
@@ -109,7 +109,7 @@ class Envoy:
         return Answer(response.status, response.headers, response.headers["instance"]) if response else Answer(0, {}, None)
 
     def tally(self, host, calls, at_once=1, **more):
-        """How often each instance has answered, and each status of a failure."""
+        """Counts the responses by instance, and the failures by status."""
         with ThreadPoolExecutor(at_once) as pool:
             answers = pool.map(lambda _: self.call(host, **more), range(calls))
             return Counter(answer.instance if answer.status == 200 else answer.status for answer in answers)
@@ -118,12 +118,12 @@ class Envoy:
         return request(self.admin_port, "GET", path, {})[1]
 
     def count(self, pattern):
-        """The sum of Envoy's counters whose names fit."""
+        """The sum of Envoy's counters whose names match."""
         return sum(int(line.split()[-1]) for line in self.admin(f"/stats?filter={pattern}").splitlines())
 
 
 def request(port, method, path, headers, body=None):
-    """The response and its text; None while nobody listens."""
+    """Returns the response and its body, or None if Envoy is not listening."""
     connection = http.client.HTTPConnection("127.0.0.1", port, timeout=PATIENCE_SECONDS)
     try:
         connection.request(method, path, body, headers)

@@ -1,4 +1,4 @@
-"""Envoy with a member that has TLS and rights, and hands it a certificate."""
+"""Tests Envoy against a member that has TLS and access control, and that sends Envoy a certificate."""
 import os
 import shutil
 import ssl
@@ -34,7 +34,7 @@ def hand_over():
 
 
 def showing(folder, name):
-    """For a server that demands certificates."""
+    """The TLS context of a server that requires client certificates."""
     tls = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=f"{folder}/ca.pem")
     tls.load_cert_chain(f"{folder}/{name}.pem", f"{folder}/{name}-key.pem")
     tls.verify_mode = ssl.CERT_REQUIRED
@@ -58,38 +58,38 @@ class Secured(unittest.TestCase):
         self.instance("payments", "shop")
         self.instance("orders")
         envoy = self.envoy("shop")
-        until("its service is reached", lambda: envoy.call("payments").status == 200)
+        until("the permitted service is reachable", lambda: envoy.call("payments").status == 200)
         self.assertEqual(envoy.call("orders").status, 404)
         store("role", "grant", "shop", "read", "orders", "--kind", "services")
-        until("the other one is reached", lambda: envoy.call("orders").status == 200)
+        until("the other service is reachable", lambda: envoy.call("orders").status == 200)
         store("role", "revoke", "shop", "read", "orders", "--kind", "services")
-        until("it is reached no more", lambda: envoy.call("orders").status == 404)
+        until("the other service is no longer reachable", lambda: envoy.call("orders").status == 404)
 
     def test_a_proxy_shows_the_certificate_that_it_is_handed_and_then_the_renewed_one(self):
         vault = self.instance("vault", "edge", tls=showing(OF_APPLICATIONS, "vault"))
         store("traffic", "apply", "vault", "-f", "-", text="tls: {mode: mutual}")
         envoy = self.envoy("edge")
-        until("it is reached", lambda: envoy.call("vault").status == 200)
+        until("the service is reachable", lambda: envoy.call("vault").status == 200)
         self.assertIn(("DNS", "edge"), vault.requests[-1].certificate["subjectAltName"])
         first = envoy.admin("/certs")
         store("cert", "renew", f"{OF_APPLICATIONS}/edge.pem", "--dir", OF_APPLICATIONS)
         hand_over()
-        until("it has the next one", lambda: envoy.admin("/certs") != first)
+        until("Envoy has the renewed certificate", lambda: envoy.admin("/certs") != first)
         self.assertEqual(envoy.tally("vault", 10, at_once=5), {"vault": 10})
         store("traffic", "apply", "vault", "-f", "-", text="tls: {mode: mutual, names: [another]}")
-        until("an instance of another name is not believed", lambda: envoy.call("vault").status == 503)
+        until("an instance with the wrong name is rejected", lambda: envoy.call("vault").status == 503)
 
     def test_a_proxy_without_a_certificate_reaches_what_needs_none_and_nothing_else(self):
         self.instance("open", "bare")
         closed = self.instance("closed", "bare")
         store("traffic", "apply", "closed", "-f", "-", text="tls: {mode: mutual}")
         envoy = self.envoy("bare")
-        until("the open one is reached", lambda: envoy.call("open").status == 200)
+        until("the service without TLS is reachable", lambda: envoy.call("open").status == 200)
         self.assertEqual((envoy.call("closed").status, closed.requests), (503, []))
 
     def test_a_proxy_takes_no_other_certificate_of_the_authority_for_a_member(self):
         store("cert", "service", "stranger", "--dir", OF_CLUSTER)
         stranger = self.instance("stranger", tls=showing(OF_CLUSTER, "stranger"))
         envoy = self.envoy("shop", "--member", f"127.0.0.1:{stranger.server_port}")
-        until("the name is found wrong", lambda: envoy.count("ssl.fail_verify_san") > 0)
+        until("the name verification has failed", lambda: envoy.count("ssl.fail_verify_san") > 0)
         self.assertEqual(envoy.count("ssl.handshake$"), 0)

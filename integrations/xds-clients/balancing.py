@@ -1,9 +1,9 @@
-"""Each way to choose an instance, one by one."""
+"""Tests each load-balancing policy."""
 import time
 
 from orders import share
 
-# What a client does not know, it passes over for the next that the cluster names: round robin.
+# A client skips a policy that it does not support, and uses the next one that the cluster lists: round robin.
 LEAST_REQUESTS = {"java", "go"}
 
 
@@ -19,9 +19,9 @@ def check(cluster, clients, instances):
     policy("balancing: round-robin")
     clients.step("round robin", evenly, calls=400)
     policy("balancing: random")
-    clients.step("random, which is round robin", evenly, calls=400)
+    clients.step("random, which falls back to round robin", evenly, calls=400)
     policy("{balancing: round-robin, slowStart: 30s}")
-    clients.step("slow start, which is passed over", evenly, calls=400)
+    clients.step("slow start, which is ignored", evenly, calls=400)
 
     instances["d"].tell(weight=300)
     policy("balancing: weighted")
@@ -49,10 +49,10 @@ def zones(cluster, clients, instances, policy):
     for zone, instance in instances.items():
         instance.tell(zone=zone)
     policy("balancing: round-robin")
-    clients.step("instances of the own zone first", lambda answers: set(answers) == {"a"}, calls=100)
+    clients.step("instances in the client's zone first", lambda answers: set(answers) == {"a"}, calls=100)
     policy("{failoverZones: [c, b], retry: {attempts: 4}}")
     instances["a"].leave()
     time.sleep(1)
-    clients.step("then those of the zone that is named next", lambda answers: set(answers) == {"c"}, calls=100)
+    clients.step("then instances in the next failover zone", lambda answers: set(answers) == {"c"}, calls=100)
     for instance in instances.values():
         instance.tell(zone="")

@@ -1,4 +1,4 @@
-"""One service as Store knows it: its instances, which answer calls with their names, and its traffic policy."""
+"""Manages one test service in Store: its traffic policy, and its instances, which respond with their names."""
 import time
 from concurrent.futures import ThreadPoolExecutor
 
@@ -10,7 +10,7 @@ PATIENCE_SECONDS = 60
 
 
 class Cluster:
-    """A member that is asked."""
+    """Sends requests to one member."""
 
     def __init__(self, address):
         channel = grpc.insecure_channel(address)
@@ -18,7 +18,7 @@ class Cluster:
         self.entries = config_pb2_grpc.ConfigStub(channel)
 
     def publish(self, policy):
-        """Has callers follow a policy, and says when that was written."""
+        """Publishes a traffic policy, and returns the time of the write."""
         key = config_pb2.ConfigKey(group="store.traffic", name=SERVICE)
         draft = config_pb2.ConfigDraft(key=key, type=config_pb2.CONFIG_TYPE_YAML, content=policy.encode())
         ask(self.entries.Publish, config_pb2.ConfigPublishRequest(drafts=[draft]))
@@ -26,7 +26,7 @@ class Cluster:
 
 
 def ask(method, request):
-    """Members have no leader for a moment when one of them has died."""
+    """Retries a request, because the cluster briefly has no leader after a member dies."""
     end = time.time() + PATIENCE_SECONDS
     while True:
         try:
@@ -38,9 +38,9 @@ def ask(method, request):
 
 
 class Backend(grpc.GenericRpcHandler):
-    """An instance. It may be slow, or fail each call."""
+    """A backend instance. It can be made slow, or fail every call."""
 
-    # gRPC ends a server that nobody holds.
+    # Keep a reference, because gRPC stops a server that is garbage collected.
     held = []
 
     def __init__(self, cluster, name, tag="v1", broken=False, slow=0, **said):
@@ -55,14 +55,14 @@ class Backend(grpc.GenericRpcHandler):
         self.written = self.tell(**said)
 
     def tell(self, **said):
-        """Registers it with fields such as zone and weight, and says when that was written."""
+        """Registers the instance with fields such as zone and weight, and returns the time of the write."""
         for field, value in said.items():
             setattr(self.instance, field, value)
         ask(self.cluster.discovery.Register, discovery_pb2.RegisterRequest(instance=self.instance))
         return time.time()
 
     def leave(self):
-        """Takes it out of the service, while it goes on answering, and says when that was written."""
+        """Deregisters the instance, which keeps serving, and returns the time of the write."""
         ref = discovery_pb2.InstanceRef(service=SERVICE, node="check", id=self.name)
         ask(self.cluster.discovery.Deregister, discovery_pb2.DeregisterRequest(ref=ref))
         return time.time()

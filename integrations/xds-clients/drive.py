@@ -1,6 +1,7 @@
-"""Has clients of gRPC in several languages call one service at the same time, changes what they are to do, and says what came of it.
+"""Makes gRPC clients in several languages call one service concurrently, changes its instances and policy, and checks the results.
 
-drive.py MEMBER STORE NAME=COMMAND...: the address of a member that stays, and how each client is started.
+drive.py MEMBER STORE NAME=COMMAND...
+MEMBER is the address of a member that is not killed. Each COMMAND starts one client.
 """
 import os
 import subprocess
@@ -33,7 +34,7 @@ routes: [{targets: [{subset: %s}]}]
 """
 EJECTION = "ejection: {afterFailures: 5, time: 60s}"
 ROUNDS = 9
-# Clients wait longer and longer between two attempts to connect.
+# Clients back off between connection attempts.
 BACK_OFF_SECONDS = 120
 FAIL_OVER = {"python", "node"}
 
@@ -45,26 +46,26 @@ def none_failed(answers):
 def steering(cluster, clients):
     cluster.publish(STEERED)
     time.sleep(2)
-    clients.step("a header decides", lambda answers: set(answers) == {"d"}, calls=100, headers={"beta": "yes"})
+    clients.step("routing by header", lambda answers: set(answers) == {"d"}, calls=100, headers={"beta": "yes"})
     clients.step("weights of 95 to 5, within 2 points", lambda answers: abs(share(answers, "d") - 5) <= 2,
                  calls=2000, at_once=4)
-    clients.step("a call ends in time", lambda answers: set(answers) == {"DEADLINE_EXCEEDED"}, calls=2, method="Slow")
-    clients.step("more at once than the breaker lets through", lambda answers: answers.get("UNAVAILABLE", 0) > 20,
+    clients.step("a slow call times out", lambda answers: set(answers) == {"DEADLINE_EXCEEDED"}, calls=2, method="Slow")
+    clients.step("the circuit breaker limits concurrent calls", lambda answers: answers.get("UNAVAILABLE", 0) > 20,
                  calls=60, at_once=60, method="Nap")
     broken = Backend(cluster, "broken", broken=True)
-    clients.step("an instance that fails costs no call", none_failed, calls=300)
+    clients.step("retries hide a failing instance", none_failed, calls=300)
 
     cluster.publish(EJECTION)
     time.sleep(1)
     clients.order(seconds=3)
-    # grpc-java is not told to eject.
-    clients.step("an instance that fails is left out", none_failed, calls=200,
+    # grpc-java does not get the outlier ejection settings.
+    clients.step("a failing instance is ejected", none_failed, calls=200,
                  but={"java": lambda answers: 0 < failures(answers) < 100})
     broken.leave()
 
 
 def changes(cluster, clients):
-    """How long it takes from a change that was written until calls go by it."""
+    """Measures the time from a write until calls reflect it."""
     for side in ["left", "right"]:
         Backend(cluster, side, side)
     cluster.publish(SIDES % "right")
@@ -92,7 +93,7 @@ def changes(cluster, clients):
         cluster.publish(SIDES % "right")
         time.sleep(0.5)
     for (name, what), ms in sorted(times.items(), key=lambda item: item[0][1]):
-        clients.judge(name, f"{what} is known after", median(ms) < 1000, f"{median(ms):.0f} ms, median of {ROUNDS}")
+        clients.judge(name, f"{what} takes effect after", median(ms) < 1000, f"{median(ms):.0f} ms, median of {ROUNDS}")
 
 
 def losses(cluster, clients, instances, store):
@@ -110,7 +111,7 @@ def losses(cluster, clients, instances, store):
     # The others stay with their member, because they do not know the ipv4: target that lists all members.
     follows(clients, Backend(cluster, "meanwhile"), "fails over to another member", FAIL_OVER & set(clients.running))
     subprocess.run([store, "cluster", "restart", "1"], check=True, stdout=subprocess.DEVNULL)
-    follows(clients, Backend(cluster, "late"), "is steered again once its member is back", clients.running)
+    follows(clients, Backend(cluster, "late"), "gets updates again once its member is back", clients.running)
 
     subprocess.run([store, "cluster", "destroy", "--yes"], check=True, stdout=subprocess.DEVNULL)
     subprocess.run([store, "cluster", "start", "--base-port", os.environ["BASE_PORT"], "--wait", "3m"],

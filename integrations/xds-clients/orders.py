@@ -1,11 +1,11 @@
-"""The clients, which do as they are told: an order is a JSON object a line, and so is what came of it."""
+"""Controls the client processes. Each instruction and each result is one line of JSON."""
 import json
 import subprocess
 import sys
 
 
 class Clients:
-    """All of them, each of which was started by a command."""
+    """The running client processes, each started from a command line."""
 
     def __init__(self, commands):
         self.failed = []
@@ -14,7 +14,7 @@ class Clients:
             for name, command in commands.items()}
 
     def order(self, during=None, **order):
-        """What each client says of an order that all have at the same time."""
+        """Sends one instruction to all clients at the same time, and returns each client's result."""
         for client in self.running.values():
             client.stdin.write(json.dumps(order) + "\n")
             client.stdin.flush()
@@ -25,11 +25,11 @@ class Clients:
     def heard(self, name):
         line = self.running[name].stdout.readline()
         if not line:
-            sys.exit(f"{name} has ended")
+            sys.exit(f"{name} has exited")
         return json.loads(line)
 
     def step(self, what, expected, during=None, but=None, **order):
-        """Holds the answers that each client got against a rule; `but` has other rules for clients that are known to differ."""
+        """Checks each client's responses against a rule. `but` has other rules for clients that are known to differ."""
         for name, reply in self.order(during, **order).items():
             rule = (but or {}).get(name, expected)
             self.judge(name, what, rule(reply["answers"]), reply["answers"])
@@ -50,7 +50,7 @@ class Clients:
 
 
 def failures(answers):
-    """How many calls ended with a status, which is written in capitals."""
+    """The number of calls that failed with a status code. Status codes are upper case, unlike instance names."""
     return sum(count for answer, count in answers.items() if answer.isupper())
 
 

@@ -1,6 +1,7 @@
-"""Has two users with certificates look for each other's services on a cluster that holds them to their rights.
+"""Checks that two users with client certificates cannot discover each other's services when access control is enforced.
 
-rights.py STORE CERTIFICATES NAME=COMMAND...: a folder with the authority of the cluster, and how each client is started.
+rights.py STORE CERTIFICATES NAME=COMMAND...
+CERTIFICATES is the directory with the cluster's CA. Each COMMAND starts one client.
 """
 import json
 import os
@@ -11,13 +12,13 @@ from concurrent.futures import ThreadPoolExecutor
 import grpc
 
 SERVICES = {"alice": "payments", "bob": "orders"}
-# It knows no way to approach a member with TLS.
+# The Node.js client cannot connect to a member with TLS.
 WITHOUT_TLS = "node"
 store, certificates, failed = sys.argv[1], sys.argv[2], []
 
 
 class Named(grpc.GenericRpcHandler):
-    """Answers with the name of its service."""
+    """A backend that responds with the name of its service."""
 
     def __init__(self, service):
         self.name = service.encode()

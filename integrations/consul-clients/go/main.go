@@ -1,4 +1,4 @@
-// What HashiCorp's Go client of Consul does, against the address in CONSUL_HTTP_ADDR.
+// Tests HashiCorp's Go client for Consul against the address in CONSUL_HTTP_ADDR.
 package main
 
 import (
@@ -84,7 +84,7 @@ func locks(client *api.Client, name string) {
 	}()
 	select {
 	case <-taken:
-		log.Fatal("two hold a lock")
+		log.Fatal("two clients hold the lock")
 	case <-lost:
 		log.Fatal("a lock was lost")
 	case <-time.After(300 * time.Millisecond):
@@ -92,7 +92,7 @@ func locks(client *api.Client, name string) {
 	if err := first.Unlock(); err != nil {
 		log.Fatal("unlock: ", err)
 	}
-	check("next in line", <-taken, nil)
+	check("next waiter", <-taken, nil)
 	if err := second.Unlock(); err != nil {
 		log.Fatal("unlock: ", err)
 	}
@@ -128,7 +128,7 @@ func services(client *api.Client, name string) {
 	own := must[map[string]*api.AgentService]("agent")(agent.Services())
 	check("own", own[name+"-1"].Port, 80)
 	status, _, err := agent.AgentHealthServiceByID(name + "-1")
-	check("health of one", fmt.Sprint(status, " ", err), "passing <nil>")
+	check("health of one instance", fmt.Sprint(status, " ", err), "passing <nil>")
 	self := must[map[string]map[string]interface{}]("self")(agent.Self())
 	check("datacenter", self["Config"]["Datacenter"], "dc1")
 	if err := agent.EnableServiceMaintenance(name+"-1", "disk"); err != nil {

@@ -1,4 +1,4 @@
-// What the documentation of the npm client "consul" shows, against the host and port named in the arguments.
+// Runs the documented examples of the npm client "consul" against the host and port in the arguments.
 const Consul = require("consul");
 
 const [host, port, name] = process.argv.slice(2);

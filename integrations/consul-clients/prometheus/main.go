@@ -1,4 +1,4 @@
-// Prometheus' own service discovery for Consul, against the address in the arguments: prints what it finds until it is stopped.
+// Runs Prometheus' Consul service discovery against the address in the arguments, and prints its targets until it is stopped.
 package main
 
 import (

@@ -1,4 +1,4 @@
-// Calls xds:///SERVICE as it is told on its input, a JSON object a line, and says who answered.
+// Calls xds:///SERVICE as instructed on standard input, one JSON object per line, and reports which instances responded.
 package main
 
 import (
@@ -27,14 +27,14 @@ type order struct {
 	Timeout float64           `json:"timeout"`
 }
 
-// Bytes as they are.
+// A codec that passes bytes through unchanged.
 type raw struct{}
 
 func (raw) Marshal(v any) ([]byte, error)      { return *v.(*[]byte), nil }
 func (raw) Unmarshal(data []byte, v any) error { *v.(*[]byte) = append([]byte(nil), data...); return nil }
 func (raw) Name() string                       { return "proto" }
 
-// As other languages write them.
+// Formats status codes as the clients in other languages do.
 var names = map[codes.Code]string{codes.Unavailable: "UNAVAILABLE", codes.DeadlineExceeded: "DEADLINE_EXCEEDED"}
 
 func call(channel *grpc.ClientConn, o order) string {

@@ -21,7 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/** Calls xds:///SERVICE as it is told on its input, a JSON object a line, and says who answered. */
+/** Calls xds:///SERVICE as instructed on standard input, one JSON object per line, and reports which instances responded. */
 public final class Client {
     static final class Order {
         int calls;

@@ -7,8 +7,8 @@ import java.io.UncheckedIOException;
 import java.util.Map;
 
 /**
- * Has a Java application approach the members of Store with the certificates that its file for xDS names, which grpc-java passes over.
- * A line with the name of this class belongs into META-INF/services/io.grpc.xds.XdsCredentialsProvider.
+ * Makes a Java application connect to Store with the certificates that its xDS bootstrap file names, which grpc-java ignores.
+ * List the name of this class in META-INF/services/io.grpc.xds.XdsCredentialsProvider.
  */
 public final class FileCredentials extends XdsCredentialsProvider {
     @Override
@@ -37,7 +37,7 @@ public final class FileCredentials extends XdsCredentialsProvider {
         return true;
     }
 
-    /** Before grpc-java's own of this name. */
+    /** Takes precedence over grpc-java's own provider of the same name. */
     @Override
     public int priority() {
         return 9;

@@ -1,6 +1,7 @@
-"""Takes a service from plain calls to mutual TLS while its instances call each other, and says what came of it.
+"""Migrates a service from plaintext to mutual TLS while its instances call each other, and checks the results.
 
-drive.py FOLDER PORT NAME=COMMAND...: where to write, the first free port, and how each application is started.
+drive.py DIRECTORY PORT NAME=COMMAND...
+DIRECTORY is the working directory, and PORT the first free port. Each COMMAND starts one application.
 """
 import atexit
 import json
@@ -13,7 +14,7 @@ import sys
 import time
 
 SERVICE = "names"
-# Its server ends with a TypeError when a listener changes from plain to encrypted.
+# The Node.js server crashes with a TypeError when a listener changes from plaintext to TLS.
 CALLS_ONLY = {"node"}
 folder, next_port = sys.argv[1], int(sys.argv[2])
 store, apps, ports, failed = os.environ["STORE"], {}, {}, []
@@ -25,7 +26,7 @@ def run(*command):
 
 
 def bootstrap(name, *files):
-    """The file that an application begins with, and so what it has to show."""
+    """Writes an application's bootstrap file, which determines the certificate that it presents."""
     path = f"{folder}/{name}.json"
     with open(path, "w") as file:
         subprocess.run([store, "xds", "bootstrap", "--for", "grpc", "--node", name, "--timeout", "60s", *files],
@@ -47,7 +48,7 @@ def start(command, file, *arguments):
 
 
 def tell(app, until):
-    """It calls as long as there is no such file, but once at least."""
+    """Makes an application call until a stop file exists, and at least once."""
     app.stdin.write(json.dumps({"until": until}) + "\n")
     app.stdin.flush()
 
@@ -59,7 +60,7 @@ def judge(name, what, answers, good):
 
 
 def step(what, good, during=None):
-    """Has all instances call, and holds what each was answered against a rule."""
+    """Makes all instances call, and checks the responses of each against a rule."""
     end = f"{folder}/end"
     for app in apps.values():
         tell(app, end)
@@ -87,7 +88,7 @@ def refused(answers):
 
 
 def outsiders(what, file, good):
-    """The same programs once more, which serve nobody and begin with another file."""
+    """Starts the same programs again as pure clients, with a different bootstrap file."""
     for name, command in commands.items():
         app = start(command, file, name)
         tell(app, folder)
@@ -104,7 +105,7 @@ def policy(mode):
 
 
 def shown(port):
-    """The certificate that a server shows now."""
+    """The certificate that a server currently presents."""
     caller = ssl.create_default_context(cafile=f"{folder}/own/ca.pem")
     caller.load_cert_chain(f"{folder}/own/{SERVICE}.pem", f"{folder}/own/{SERVICE}-key.pem")
     caller.set_alpn_protocols(["h2"])
@@ -121,10 +122,10 @@ def renew():
         end = time.time() + 20
         while shown(port) != renewed and time.time() < end:
             time.sleep(0.2)
-        judge(name, "the renewed certificate is shown", port, time.time() < end)
+        judge(name, "the renewed certificate is presented", port, time.time() < end)
 
 
-# Else the applications would outlive it.
+# Otherwise the applications would outlive this process.
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
 for authority in "own", "other":
     run("cert", "ca", "--dir", f"{folder}/{authority}")
@@ -151,10 +152,10 @@ step("permissive", only("tls"))
 outsiders("permissive, without a certificate", without, only("plain"))
 step("to mutual, and no call fails", only("tls"), during=lambda: policy("mutual"))
 outsiders("mutual, without a certificate", without, refused)
-outsiders("mutual, with one of another authority", others, refused)
+outsiders("mutual, with a certificate from another CA", others, refused)
 step("a certificate is renewed, and no call fails", only("tls"), during=renew)
 policy("mutual, names: [somebody]")
-outsiders("instances of another name are not believed", instances, refused)
+outsiders("instances with the wrong name are rejected", instances, refused)
 policy("permissive")
 step("back to permissive", only("tls"))
 step("back to no encryption, and no call fails", both, during=lambda: policy(None))

@@ -1,4 +1,4 @@
-// Calls xds:///SERVICE as it is told on its input, a JSON object a line, and says who answered.
+// Calls xds:///SERVICE as instructed on standard input, one JSON object per line, and reports which instances responded.
 const grpc = require('@grpc/grpc-js');
 require('@grpc/grpc-js-xds').register();
 
@@ -32,7 +32,7 @@ async function run(order) {
     }
   } else {
     let left = order.calls;
-    // One after the other: a breaker does not see the calls that begin in the same turn.
+    // Start calls one at a time: the circuit breaker does not see calls that start in the same turn of the event loop.
     const lane = async (_, i) => { await later(i); while (left-- > 0) await one(); };
     await Promise.all(Array.from({ length: order.at_once || 1 }, lane));
   }

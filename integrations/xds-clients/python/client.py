@@ -1,4 +1,4 @@
-"""Calls xds:///SERVICE as it is told on its input, a JSON object a line, and says who answered."""
+"""Calls xds:///SERVICE as instructed on standard input, one JSON object per line, and reports which instances responded."""
 import json
 import sys
 import time

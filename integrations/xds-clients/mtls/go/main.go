@@ -1,4 +1,4 @@
-// An application that is steered by Store: main SERVICE NAME [PORT...] serves on the ports, and calls the service as it is told.
+// An application that Store configures by xDS. `main SERVICE NAME [PORT...]` serves on the ports, and calls the service as instructed.
 package main
 
 import (
@@ -28,7 +28,7 @@ func must[T any](made T, err error) T {
 	return made
 }
 
-// Answers with the name of this instance, and how the call has come.
+// Responds with the name of this instance, and with whether the call used TLS.
 func who(_ any, ctx context.Context, read func(any) error, _ grpc.UnaryServerInterceptor) (any, error) {
 	if err := read(&emptypb.Empty{}); err != nil {
 		return nil, err

@@ -29,7 +29,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** An application that is steered by Store: App SERVICE NAME [PORT...] serves on the ports, and calls the service as it is told. */
+/** An application that Store configures by xDS. `App SERVICE NAME [PORT...]` serves on the ports, and calls as instructed. */
 public final class App {
     private static final MethodDescriptor<Empty, StringValue> WHO = MethodDescriptor.<Empty, StringValue>newBuilder()
             .setType(MethodDescriptor.MethodType.UNARY)
@@ -39,7 +39,7 @@ public final class App {
             .build();
     private static final Context.Key<String> HOW = Context.key("how");
 
-    /** Notes how a call has come. */
+    /** Records whether a call used TLS. */
     private static final class Noting implements ServerInterceptor {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(

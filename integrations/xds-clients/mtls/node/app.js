@@ -1,4 +1,4 @@
-// An application that is steered by Store: app.js SERVICE calls the service as it is told.
+// An application that Store configures by xDS. `app.js SERVICE` calls the service as instructed.
 const fs = require('fs');
 const grpc = require('@grpc/grpc-js');
 const xds = require('@grpc/grpc-js-xds');

@@ -1,4 +1,4 @@
-"""An application that is steered by Store: app.py SERVICE NAME [PORT...] serves on the ports, and calls the service as it is told."""
+"""An application that Store configures by xDS. `app.py SERVICE NAME [PORT...]` serves on the ports, and calls as instructed."""
 import json
 import os
 import sys
@@ -11,7 +11,7 @@ import grpc.experimental
 
 
 class Who(grpc.GenericRpcHandler):
-    """Answers with the name of this instance, and how the call has come."""
+    """Responds with the name of this instance, and with whether the call used TLS."""
 
     def service(self, call):
         return grpc.unary_unary_rpc_method_handler(self.answer)

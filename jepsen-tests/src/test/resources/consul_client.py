@@ -1,4 +1,4 @@
-"""What the documentation of python-consul shows, against the endpoint named in the arguments."""
+"""Runs the documented examples of python-consul against the endpoint in the arguments."""
 import sys
 import threading
 
@@ -31,7 +31,7 @@ check("acquire", c.kv.put(f"{name}/lock", "me", acquire=session), True)
 check("acquire while held", c.kv.put(f"{name}/lock", "you", acquire=other), False)
 check("renew", c.session.renew(session)["ID"], session)
 check("destroy", c.session.destroy(session), True)
-check("acquire after the end", c.kv.put(f"{name}/lock", "you", acquire=other), True)
+check("acquire after the session is destroyed", c.kv.put(f"{name}/lock", "you", acquire=other), True)
 c.session.destroy(other)
 
 check("register", c.agent.service.register(name, service_id=f"{name}-1", address="10.0.0.1", port=80, tags=["t"]), True)
@@ -40,7 +40,7 @@ check("health", [(f["Service"]["Address"], f["Service"]["Port"]) for f in found]
 check("services", c.catalog.services()[1][name], ["t"])
 check("service", [f["ServiceID"] for f in c.catalog.service(name)[1]], [f"{name}-1"])
 check("deregister", c.catalog.deregister(found[0]["Node"]["Node"], service_id=f"{name}-1"), True)
-check("health after all", c.health.service(name)[1], [])
+check("health after deregistration", c.health.service(name)[1], [])
 
 check("delete", c.kv.delete(f"{name}/", recurse=True), True)
 check("leader", len(c.status.leader().split(":")), 2)

@@ -1,4 +1,4 @@
-"""What the documentation of python-etcd3 shows, against the endpoint named in the arguments."""
+"""Runs the documented examples of python-etcd3 against the endpoint in the arguments."""
 import queue
 import sys
 

@@ -8,7 +8,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Registers itself, and tells what it knows of other applications. */
+/** An application that registers itself with Eureka, and reports the instances that it discovers. */
 @SpringBootApplication
 @RestController
 public class Check {
