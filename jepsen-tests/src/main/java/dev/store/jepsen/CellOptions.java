@@ -34,7 +34,10 @@ final class CellOptions {
             description = "The number of keys that the cluster starts with. Later runs reuse the data. Default: 0.")
     private long keys;
 
-    @Option(names = "--state-bytes", paramLabel = "N", description = "The total size of their values. Default: 0.")
+    @Option(
+            names = "--state-bytes",
+            paramLabel = "N",
+            description = "The total size of the initial values. Default: 0.")
     private long stateBytes;
 
     @Option(
