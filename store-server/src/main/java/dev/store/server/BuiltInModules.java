@@ -22,7 +22,7 @@ import dev.store.server.service.quota.QuotaModule;
 import dev.store.server.service.traffic.TrafficModule;
 import java.util.List;
 
-/** The faces that each node has. */
+/** Creates the modules that every node runs. */
 final class BuiltInModules {
     private BuiltInModules() {}
 

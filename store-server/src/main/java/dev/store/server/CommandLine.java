@@ -12,15 +12,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was typed after {@code store server}.
+ * The parsed arguments of {@code store server}.
  *
  * @param action what to do
- * @param file file named by {@code --config}, or null
+ * @param file the file named by {@code --config}, or null
  * @param json whether to print JSON instead of YAML
- * @param flags values by dotted name
+ * @param flags the settings, by dotted name
  */
 record CommandLine(Action action, @Nullable Path file, boolean json, Map<String, String> flags) {
-    /** What to do. */
+    /** What the command does. */
     enum Action {
         START,
         PRINT_SETTINGS,
@@ -29,9 +29,9 @@ record CommandLine(Action action, @Nullable Path file, boolean json, Map<String,
     }
 
     /**
-     * Reads arguments.
+     * Parses the arguments.
      *
-     * @throws SettingsException with everything that makes no sense
+     * @throws SettingsException with all invalid arguments
      */
     static CommandLine parse(List<String> arguments) {
         List<String> problems = new ArrayList<>();
@@ -86,7 +86,7 @@ record CommandLine(Action action, @Nullable Path file, boolean json, Map<String,
         return format.equals("json");
     }
 
-    /** Walks over arguments of the forms {@code --name=value}, {@code --name value} and {@code --name}. */
+    /** Iterates over arguments of the forms {@code --name=value}, {@code --name value} and {@code --name}. */
     private static final class Words {
         private final Iterator<String> rest;
         private final List<String> arguments;
@@ -113,7 +113,7 @@ record CommandLine(Action action, @Nullable Path file, boolean json, Map<String,
             return true;
         }
 
-        /** The value of the present flag; of a switch it may be missing, which means true. */
+        /** The value of the current flag. A boolean flag may omit it, which means true. */
         String value(boolean isSwitch) {
             if (attached != null) {
                 return attached;

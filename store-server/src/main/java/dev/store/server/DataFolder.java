@@ -11,27 +11,27 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Makes sure that the data folder can be written before anything is opened in it. */
+/** Checks that the data directory is writable before anything is opened in it. */
 final class DataFolder {
-    /** With less there is no room for a segment of the log beside a write buffer of the database. */
+    /** The space for one log segment and one write buffer of the database. */
     static final long LEAST_FREE_BYTES = 128L << 20;
 
     private DataFolder() {}
 
     /**
-     * Creates the folder if need be, and writes and syncs a file in it.
+     * Creates the directory if necessary, then writes and syncs a test file in it.
      *
-     * @throws StartFailure if that does not work
+     * @throws StartFailure if that fails
      */
     static void check(Path folder) {
         try {
             PrivateDirectory.prepare(folder);
         } catch (FileAlreadyExistsException e) {
-            throw failure(folder, "is a file (expected: a folder)", e);
+            throw failure(folder, "is a file (expected: a directory)", e);
         } catch (AccessDeniedException e) {
             throw denied(folder, folder);
         } catch (IOException e) {
-            throw failure(folder, "cannot be created: " + reason(e) + " (expected: a folder that can be written)", e);
+            throw failure(folder, "cannot be created: " + reason(e) + " (expected: a writable directory)", e);
         }
         Path probe = folder.resolve("writable.probe");
         try {
@@ -51,7 +51,7 @@ final class DataFolder {
         } catch (AccessDeniedException e) {
             throw denied(folder, Path.of(e.getFile()));
         } catch (IOException e) {
-            throw failure(folder, "cannot be written: " + reason(e) + " (expected: a folder that can be written)", e);
+            throw failure(folder, "cannot be written: " + reason(e) + " (expected: a writable directory)", e);
         }
     }
 

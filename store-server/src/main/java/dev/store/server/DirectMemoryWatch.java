@@ -8,14 +8,14 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices that no memory outside the heap is left. Whoever needs some then gets an error that is often told to nobody: the thread
- * that writes Ratis' log, for one, ends in silence, and the member would go on without a log.
+ * A watchdog that detects when direct memory has run out. The resulting errors often go unreported: for example, the
+ * thread that writes the Ratis log dies silently, and the member would keep running without a log.
  */
 final class DirectMemoryWatch {
-    /** Less than this is none. */
+    /** Direct memory counts as exhausted if this much cannot be allocated. */
     private static final int PROBE_BYTES = 1 << 20;
 
-    /** So many looks in a row must find none, as a moment is no lack. */
+    /** This many consecutive checks must fail, so that a brief shortage is tolerated. */
     static final int LOOKS = 10;
 
     private final LongSupplier leftBytes;
@@ -24,10 +24,10 @@ final class DirectMemoryWatch {
     private int failures;
 
     /**
-     * Makes a watch.
+     * Creates a watchdog.
      *
-     * @param leftBytes what is left, garbage not counted
-     * @param probe takes some, and gives it back
+     * @param leftBytes the free direct memory, not counting what garbage collection could free
+     * @param probe allocates some direct memory and frees it
      */
     DirectMemoryWatch(LongSupplier leftBytes, Runnable probe, Consumer<OutOfMemoryError> fatal) {
         this.leftBytes = leftBytes;
@@ -47,7 +47,7 @@ final class DirectMemoryWatch {
                 fatal);
     }
 
-    /** To be done every second. */
+    /** Checks once. Call it every second. */
     void look() {
         OutOfMemoryError lack = leftBytes.getAsLong() > 2 * PROBE_BYTES ? null : tryProbe();
         failures = lack == null ? 0 : failures + 1;

@@ -2,7 +2,7 @@ package dev.store.server;
 
 import dev.store.server.settings.SettingsReference;
 
-/** What {@code store server --help} prints. */
+/** The text of {@code store server --help}. */
 final class Help {
     private static final String HEAD = """
             Usage: store server [--config FILE] [--KEY=VALUE ...]
@@ -10,20 +10,20 @@ final class Help {
             Runs one node of a Store cluster until it is stopped by SIGTERM or ^C.
 
             Examples:
-              store server                                a node of its own on 127.0.0.1:7400, data in ./store-data
+              store server                                a single-node cluster on 127.0.0.1:7400, data in ./store-data
               store server --config /etc/store/store.yaml --log.level=debug
-              store server --print-config                 what would be used, and where each value comes from
+              store server --print-config                 show the effective settings and the source of each
               store server --node.name=n2 --client.listen=127.0.0.1:7410 --raft.listen=127.0.0.1:7411 \\
                 --cluster.join                            a node that waits to be added: store member add n2 …
 
             Options:
-              --config FILE      read FILE (else the file named by STORE_CONFIG, else none)
+              --config FILE      read settings from FILE (default: the file named by STORE_CONFIG, if set)
               --print-config     print the effective configuration and exit; -o json for JSON
               --version          print the version and exit
-              -h, --help         print this and exit
+              -h, --help         print this help and exit
 
-            Every key of store.yaml is a flag, and a variable STORE_… in the environment. Flags win over the environment,
-            the environment over the file:
+            Every key of store.yaml is also a flag and an environment variable STORE_…. Flags override the environment,
+            and the environment overrides the file:
             """;
 
     private Help() {}

@@ -3,8 +3,9 @@ package dev.store.server;
 import java.io.ObjectInputFilter;
 
 /**
- * Keeps this process from making Java objects of bytes that come from elsewhere, which may do anything while they are made.
- * Ratis 3.3.0 would, of errors that other members send it ({@code GrpcUtil.tryUnwrapThrowable}); without, it goes by their names.
+ * Disables Java deserialization in this process, because deserializing untrusted bytes can run arbitrary code. Ratis
+ * 3.3.0 would deserialize the exceptions that other members send ({@code GrpcUtil.tryUnwrapThrowable}). With this
+ * filter it falls back to their class names.
  */
 final class JavaObjects {
     static final ObjectInputFilter NONE = object ->
@@ -12,7 +13,7 @@ final class JavaObjects {
 
     private JavaObjects() {}
 
-    /** For the whole process, unless whoever started it has set {@code jdk.serialFilter}. */
+    /** Installs the filter for the whole process, unless the operator has set {@code jdk.serialFilter}. */
     static void refuse() {
         if (ObjectInputFilter.Config.getSerialFilter() == null) {
             ObjectInputFilter.Config.setSerialFilter(NONE);

@@ -13,22 +13,22 @@ import java.util.Map;
 import org.slf4j.Logger;
 
 /**
- * How the log looks, and what of the libraries is in it. Logback finds this class by itself. A file would say it in as many lines,
- * and have each start of a node read XML for a tenth of a second.
+ * Configures Logback: the log format and the log levels of libraries. Logback finds this class as a service. An XML
+ * file would be no shorter, and parsing it would add a tenth of a second to each start of a node.
  */
 @ConfiguratorRank(ConfiguratorRank.CUSTOM_HIGH_PRIORITY)
 public final class LogSetup extends ContextAwareBase implements Configurator {
     private static final String PATTERN = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX,UTC} %-5level %logger{0} %msg%n";
 
     private static final Map<String, Level> LIBRARIES = Map.of(
-            // What matters of these is said by Store itself, in one line.
+            // Store itself logs the important events of these libraries, in one line each.
             "org.apache.ratis", Level.ERROR,
             "io.netty", Level.WARN,
             // Warns on a host or in a container that has only a loopback interface, which is harmless.
             "io.netty.util.internal.MacAddressUtil", Level.ERROR,
             "io.grpc", Level.WARN,
             "com.linecorp.armeria", Level.WARN,
-            // Would tell of each keyword that a user's schema has beside those of its draft.
+            // Would warn about every keyword in a user's schema that its JSON Schema draft does not define.
             "com.networknt", Level.ERROR);
 
     private static volatile boolean embedded;

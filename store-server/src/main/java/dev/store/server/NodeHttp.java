@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The HTTP port of a node. One that somebody chose has a server of its own, or the node does not start. One that nobody chose
- * is open if its address is free, and leads to the server behind the client port.
+ * Opens the HTTP port of a node. An explicitly configured port gets its own server, and the node does not start if it
+ * cannot be opened. The default port is opened only if its address is free, and hands its connections to the HTTP
+ * server behind the client port.
  */
 final class NodeHttp implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeHttp.class);
@@ -27,10 +28,10 @@ final class NodeHttp implements AutoCloseable {
     private @Nullable HandoverPort unasked;
 
     /**
-     * Makes one.
+     * Creates the port without opening it.
      *
-     * @param tls null without encryption
-     * @param handover brings connections to the server behind the client port
+     * @param tls null if TLS is off
+     * @param handover passes connections to the HTTP server behind the client port
      */
     NodeHttp(@Nullable NodeTls tls, HttpHandover handover, EventLoopGroup eventLoops) {
         this.tls = tls;
@@ -38,7 +39,9 @@ final class NodeHttp implements AutoCloseable {
         this.eventLoops = eventLoops;
     }
 
-    /** @throws IOException if an address that was chosen cannot be listened on */
+    /**
+     * @throws IOException if an explicitly configured address cannot be bound
+     */
     void start(HttpPort port, HttpSettings settings) throws IOException {
         if (settings.listen().isEmpty()) {
             return;
@@ -51,11 +54,11 @@ final class NodeHttp implements AutoCloseable {
         try {
             unasked = HandoverPort.open(listen, tls, handover, eventLoops);
         } catch (IOException e) {
-            LOG.info("no HTTP port: {} (http.listen names another, or none)", e.getMessage());
+            LOG.info("no HTTP port: {} (set http.listen to another address, or to an empty value)", e.getMessage());
         }
     }
 
-    /** The port; 0 if there is none. */
+    /** The port number; 0 if there is no HTTP port. */
     int port() {
         if (chosen != null) {
             return chosen.port();

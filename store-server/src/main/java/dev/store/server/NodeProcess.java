@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node that is the whole process: starts it, and ends the process with it. */
+/** Runs a node as a standalone process: sets up the JVM, starts the node, and exits when the node stops or fails. */
 final class NodeProcess implements FatalHandler {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
 
@@ -31,7 +31,7 @@ final class NodeProcess implements FatalHandler {
     }
 
     /**
-     * Starts the node and returns; the node's threads keep the process alive.
+     * Starts the node and returns. The node's threads keep the process alive.
      *
      * @throws StartFailure if it cannot start
      */
@@ -40,8 +40,8 @@ final class NodeProcess implements FatalHandler {
         ProcessLog.open(settings.log().level(), NodeProcess::outOfMemory);
         JavaObjects.refuse();
         Thread.setDefaultUncaughtExceptionHandler(NodeProcess::uncaught);
-        // Netty would have each start wait for the JVM's recorder, which hardly ever runs. Who wants its events says
-        // so.
+        // Netty would make each start wait for Java Flight Recorder, which is rarely running. Set the property to get
+        // Netty's events.
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
         long pid = ProcessHandle.current().pid();
         LOG.info(
@@ -74,7 +74,7 @@ final class NodeProcess implements FatalHandler {
         out.flush();
     }
 
-    /** Ends the process at once: what could lose or damage data must not go on. */
+    /** Exits immediately, without shutdown hooks, because continuing could lose or damage data. */
     static void halt(String reason, @Nullable Throwable cause) {
         halt(ExitCode.FATAL, reason, cause);
     }
@@ -82,8 +82,8 @@ final class NodeProcess implements FatalHandler {
     private static void outOfMemory(OutOfMemoryError error) {
         halt(
                 ExitCode.OUT_OF_MEMORY,
-                "memory ran out (raise -Xmx and -XX:MaxDirectMemorySize in STORE_SERVER_JVM_OPTS, or the limit of threads"
-                        + " if it names one)",
+                "memory ran out (raise -Xmx and -XX:MaxDirectMemorySize in STORE_SERVER_JVM_OPTS, or the"
+                        + " thread limit if the error is about threads)",
                 error);
     }
 
@@ -155,7 +155,7 @@ final class NodeProcess implements FatalHandler {
             LOG.error("stopping failed: exit={}", ExitCode.FAILED.code(), e);
             Runtime.getRuntime().halt(ExitCode.FAILED.code());
         }
-        // Else the process would end with 143, as if it had not stopped by itself.
+        // Otherwise the exit code would be 143, as if the process had not shut down cleanly.
         Runtime.getRuntime().halt(ExitCode.OK.code());
     }
 
@@ -177,7 +177,7 @@ final class NodeProcess implements FatalHandler {
         LOG.error("thread died: thread={}", thread.getName(), failure);
     }
 
-    /** For as long as the process lives, which it does as long as this runs. */
+    /** Runs the direct memory watchdog. This non-daemon thread also keeps the process alive. */
     private static void watchMemory() {
         DirectMemoryWatch watch = DirectMemoryWatch.ofProcess(NodeProcess::outOfMemory);
         try {

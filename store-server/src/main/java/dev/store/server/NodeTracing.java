@@ -7,7 +7,7 @@ import dev.store.server.core.tracing.Tracing;
 import dev.store.server.settings.ServerSettings;
 import org.jspecify.annotations.Nullable;
 
-/** The tracing of a node, if its settings want it; nothing of OpenTelemetry is loaded otherwise. */
+/** Sets up tracing for a node, if its settings enable it. Otherwise no OpenTelemetry class is loaded. */
 final class NodeTracing implements AutoCloseable {
     private final @Nullable Tracing tracing;
 
@@ -19,7 +19,7 @@ final class NodeTracing implements AutoCloseable {
                 .orElse(null);
     }
 
-    /** Has calls traced, of services that are added from now on, and changes. */
+    /** Enables tracing for writes, HTTP routes, and the gRPC services that are added after this call. */
     void follow(GrpcPort grpc, HttpPort http, Replica replica) {
         if (tracing != null) {
             grpc.trace(tracing);

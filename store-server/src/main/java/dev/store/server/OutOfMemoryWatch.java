@@ -10,18 +10,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 
 /**
- * Notices that memory has run out, wherever that was caught. The JVM ends the process only for errors that it throws itself,
- * not where buffers outside the heap or threads run out; libraries catch those, tell the log, and go on without a
- * connection or a job. So all that is told to the log is looked at, also what is not written.
+ * A watchdog that detects an {@link OutOfMemoryError} wherever it was caught. The JVM exits only for errors that it
+ * throws itself, not when direct buffers or threads run out. Libraries catch those errors, log them, and continue
+ * without a connection or a job. This filter therefore inspects every log event, including those below the log level.
  */
 final class OutOfMemoryWatch extends TurboFilter {
-    /** Causes may be their own causes. */
+    /** Bounds the walk, because a chain of causes may have a cycle. */
     private static final int DEPTH = 16;
 
     private final Consumer<OutOfMemoryError> fatal;
     private final AtomicBoolean told = new AtomicBoolean();
 
-    /** @param fatal is told once; what it logs is written as usual */
+    /**
+     * @param fatal called once; its own log events are written as usual
+     */
     OutOfMemoryWatch(Consumer<OutOfMemoryError> fatal) {
         this.fatal = fatal;
     }
@@ -41,7 +43,7 @@ final class OutOfMemoryWatch extends TurboFilter {
         return FilterReply.NEUTRAL;
     }
 
-    /** The lack of memory that something was caused by; null if it was something else. */
+    /** The {@link OutOfMemoryError} among the causes of an exception; null if there is none. */
     static @Nullable OutOfMemoryError causeOf(Throwable thrown) {
         Throwable cause = thrown;
         for (int i = 0; cause != null && i < DEPTH; i++) {

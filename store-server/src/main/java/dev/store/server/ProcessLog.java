@@ -10,14 +10,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** The log of this process: whatever the libraries write theirs with, all of it comes out in one form. */
+/** Sets up logging for a standalone process, so that the output of all libraries' logging frameworks has one format. */
 final class ProcessLog {
     private ProcessLog() {}
 
     /**
-     * Sets the log up; before the first library is used.
+     * Sets up the log. Call it before any library is used.
      *
-     * @param outOfMemory is told if anything that is logged was caused by a lack of memory
+     * @param outOfMemory called if a logged exception was caused by an {@link OutOfMemoryError}
      */
     static void open(String level, Consumer<OutOfMemoryError> outOfMemory) {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
@@ -40,7 +40,9 @@ final class ProcessLog {
         }
     }
 
-    /** Usually Store says itself what matters of these (see logback.xml); who asks for details wants theirs too. */
+    /**
+     * Sets the levels of libraries. They are normally quiet (see {@link LogSetup}), but log more at debug and trace.
+     */
     private static void setLibraries(LoggerContext context, String level) {
         ch.qos.logback.classic.Level theirs =
                 switch (level) {
@@ -56,12 +58,12 @@ final class ProcessLog {
         // Below INFO, Armeria logs the bytes of requests, including passwords and tokens.
         context.getLogger("com.linecorp.armeria").setLevel(details ? ch.qos.logback.classic.Level.INFO : theirs);
         if (details) {
-            // Would show each frame, and with it the passwords and tokens of callers.
+            // Below INFO, gRPC logs each frame, including passwords and tokens.
             context.getLogger("io.grpc.netty").setLevel(ch.qos.logback.classic.Level.INFO);
         }
     }
 
-    /** What gRPC and others write to java.util.logging. */
+    /** Forwards the java.util.logging output of gRPC and other libraries to SLF4J. */
     private static final class Forwarded extends Handler {
         private final SimpleFormatter formatter = new SimpleFormatter();
 

@@ -33,7 +33,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/** Puts a replica together: Ratis, RocksDB, the watch hub and the lease keeper. */
+/** Assembles a replica from Ratis, RocksDB, the watch hub and the lease keeper. */
 final class RatisStarter implements ReplicaStarter {
     private static boolean rocksDbLoaded;
 
@@ -42,11 +42,11 @@ final class RatisStarter implements ReplicaStarter {
     private final RecordFeed records;
 
     /**
-     * Makes the starter.
+     * Creates the starter.
      *
-     * @param fatal is told when the node must not go on
-     * @param background removes forgotten history from files
-     * @param records is started with the replica, and told of every change
+     * @param fatal called when the node must shut down
+     * @param background deletes compacted history from storage
+     * @param records the feed that is started with the replica, and receives every change
      */
     RatisStarter(FatalHandler fatal, Executor background, RecordFeed records) {
         this.fatal = fatal;
@@ -61,7 +61,7 @@ final class RatisStarter implements ReplicaStarter {
         ReplicaParts parts = new ReplicaParts(
                 members,
                 (folder, applied, leases) -> {
-                    // The folder is locked by now: no other node is unpacking there.
+                    // The data directory is locked by now, so no other node is unpacking the library there.
                     loadRocksDb(settings.node().data().resolve("native"));
                     return openKeyspace(folder, applied, leases, underWay);
                 },
@@ -94,7 +94,7 @@ final class RatisStarter implements ReplicaStarter {
                         applied,
                         leases,
                         background,
-                        failure -> fatal.fatal("forgotten history cannot be removed from " + folder, failure),
+                        failure -> fatal.fatal("cannot delete compacted history from " + folder, failure),
                         entries),
                 Runtime.getRuntime().maxMemory() / 8);
     }
@@ -145,7 +145,7 @@ final class RatisStarter implements ReplicaStarter {
                 member.name(), member.raft().toString(), member.client().toString());
     }
 
-    /** Tells two listeners, in this order. */
+    /** Notifies two listeners, in order. */
     private record BothListeners(AppliedListener first, AppliedListener second) implements AppliedListener {
         @Override
         public void onApplied(List<RevisionEvents> revisions, long currentRevision, long compactRevision) {

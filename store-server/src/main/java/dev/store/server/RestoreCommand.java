@@ -17,22 +17,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * {@code store snapshot restore FILE}: makes the data folder of the first member of a new cluster. Takes the
- * settings that the member will be started with, so that what is restored is what it will accept.
+ * Implements {@code store snapshot restore FILE}, which creates the data directory of the first member of a new
+ * cluster. It takes the same settings as the server, so that the member accepts the restored directory.
  */
 final class RestoreCommand {
     private static final String HELP = """
             Usage: store snapshot restore FILE --cluster.name=NEW [--config FILE] [--KEY=VALUE ...]
 
-            Makes a data folder from a file that store snapshot save wrote. The folder (node.data) must be empty, and the
-            cluster must have a name (or cluster.id) other than that of the old one. Start the node with the same
-            settings afterwards: it is a cluster of its own, to which further nodes are added with store member add.
+            Creates a data directory from a file that store snapshot save wrote. The directory (node.data) must be
+            empty, and the cluster name (or cluster.id) must differ from that of the old cluster. Then start the node
+            with the same settings. It forms a single-node cluster; add further nodes with store member add.
 
             Example:
               store snapshot restore backup.store --cluster.name=shop-2 --node.name=n1 --node.data=/var/lib/store
               store server --cluster.name=shop-2 --node.name=n1 --node.data=/var/lib/store
 
-            The keys are those of store server --help.
+            See store server --help for the keys.
             """;
 
     private final PrintStream out;
@@ -59,8 +59,8 @@ final class RestoreCommand {
                 .settings();
         if (!settings.cluster().members().isEmpty() || settings.cluster().join()) {
             throw new SettingsException(
-                    List.of("cluster.members, cluster.join: set (expected: not set; a restored cluster"
-                            + " starts with one member, others are added to it)"));
+                    List.of("cluster.members, cluster.join: set (expected: not set; a restored cluster starts"
+                            + " with one member, and you add the others afterwards)"));
         }
         if (!Files.isReadable(file)) {
             throw new StartFailure(ExitCode.FAILED, file + ": cannot be read (expected: a snapshot file)");

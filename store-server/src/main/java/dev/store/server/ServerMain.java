@@ -10,7 +10,7 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
 
-/** The commands {@code store server} and {@code store snapshot restore}. */
+/** The entry point of the commands {@code store server} and {@code store snapshot restore}. */
 public final class ServerMain {
     private final PrintStream out;
     private final PrintStream err;
@@ -22,12 +22,15 @@ public final class ServerMain {
         this.environment = environment;
     }
 
-    /** Runs the command; a node that was started keeps the process alive until it is stopped. */
+    /** Runs the command. A started node keeps the process alive until it is stopped. */
     public static void main(String[] arguments) {
         launch(List.of(arguments), System.getenv());
     }
 
-    /** The same with another environment, for start-up training, which must not use the settings of the user's node. */
+    /**
+     * Like {@link #main}, with the given environment. Start-up training uses this so that it ignores the settings of
+     * the user's node.
+     */
     public static void launch(List<String> arguments, Map<String, String> environment) {
         DnsCache.shorten();
         ExitCode code = new ServerMain(System.out, System.err, environment).run(arguments);

@@ -1,6 +1,6 @@
 package dev.store.server;
 
-/** Why a node does not start: an exit code, and a sentence that says what to do. */
+/** Thrown when a node cannot start. It carries the exit code, and a message that says what to do. */
 final class StartFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One running node: the replica, the ports in front of it with what its faces serve, and the jobs beside it. */
+/** One running node: its replica, its ports with the services of all modules, and its background jobs. */
 public final class StoreServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoreServer.class);
 
@@ -127,7 +127,10 @@ public final class StoreServer implements AutoCloseable {
         startJobs();
     }
 
-    /** Whether rights hold, and no certificate tells who is a member. */
+    /**
+     * Whether peers must be authenticated by callback: access control is enforced, but member certificates are not
+     * required.
+     */
     private boolean isOpenToForgers(Gate gate) {
         NodeTls tls = members.tls();
         return gate.table().mode() == AccessMode.ACCESS_MODE_ENFORCE && (tls == null || tls.takesPlain());
@@ -147,7 +150,7 @@ public final class StoreServer implements AutoCloseable {
         if (tls != null) {
             parts.add(figures -> figures.gauge(
                     "store_certificate_expiry_timestamp_seconds",
-                    "When the first certificate expires that this node needs.",
+                    "Earliest expiry of the certificates that this node needs.",
                     tls.expiresAt().getEpochSecond()));
         }
         return new MetricsPage(replica, core.figures(), grpc.figures(), core.gate(), parts);
@@ -191,7 +194,7 @@ public final class StoreServer implements AutoCloseable {
         List<ServerModule> faces = enabled.getOrDefault(true, List.of());
         RecordFeed feed = new RecordFeed(
                 faces.stream().flatMap(face -> face.views().stream()).toList(),
-                failure -> fatal.fatal("a view in memory failed", failure));
+                failure -> fatal.fatal("an in-memory view failed", failure));
         ReplicaStarter starter = new RatisStarter(fatal, threads.background(), feed);
         String proof = MemberProof.of(settings.node().data());
         GrpcMembers members = new GrpcMembers(
@@ -221,7 +224,7 @@ public final class StoreServer implements AutoCloseable {
         return port.getPort();
     }
 
-    /** The HTTP port; 0 if there is none. */
+    /** The HTTP port number; 0 if there is no HTTP port. */
     public int httpPort() {
         return http.port();
     }
@@ -233,14 +236,14 @@ public final class StoreServer implements AutoCloseable {
         return new WarmUp(replica, () -> members.dial(own));
     }
 
-    /** The replica behind the port. */
+    /** The node's replica. */
     public Replica replica() {
         return replica;
     }
 
     /**
-     * Stops in an order that hurts nobody: tells balancers, hands leadership over, ends watches and calls, then leaves
-     * the cluster's traffic and closes the storage.
+     * Shuts down gracefully, in an order that disturbs clients least. It fails the health checks, transfers leadership,
+     * closes watches and drains calls, then stops Raft traffic and closes the storage.
      */
     @Override
     public void close() {
@@ -258,7 +261,7 @@ public final class StoreServer implements AutoCloseable {
         try {
             if (!port.awaitTermination(patience.toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.info(
-                        "calls still under way are cut off: member={}",
+                        "cancelling the calls that are still in flight: member={}",
                         settings.node().name());
                 port.shutdownNow();
                 port.awaitTermination(1, TimeUnit.SECONDS);
@@ -318,7 +321,7 @@ public final class StoreServer implements AutoCloseable {
                 threads);
     }
 
-    /** Begins to count what the process holds for its clients. */
+    /** Starts the memory accounting, and creates the status reporter. */
     private NodeFigures figures(GrpcPort grpc) {
         MemoryBudget memory = new MemoryBudget(this::memory, grpc.calls());
         feed.within(memory::isFull);
@@ -334,7 +337,7 @@ public final class StoreServer implements AutoCloseable {
                 members.tls());
     }
 
-    /** What all members hold alike. */
+    /** The memory of replicated data, which is the same on all members. */
     private List<MemoryUse> memory() {
         return Stream.concat(
                         feed.memory().stream().map(view -> new MemoryUse(view.of(), view.heldBytes(), view.maxBytes())),

@@ -25,8 +25,8 @@ public record AccessSettings(
             "providers",
             Kind.optional(Kind.FILE),
             "",
-            "YAML file with identity providers (OIDC, Kubernetes, SPIFFE) and the rules that give their callers roles. It is"
-                    + " read at start. Default: none.");
+            "YAML file with identity providers (OIDC, Kubernetes, SPIFFE) and the rules that map their"
+                    + " callers to roles. It is read at startup. Default: none.");
     private static final Setting<String> JWT_ISSUER = SECTION.setting(
             "jwt-issuer",
             TEXT,

@@ -4,12 +4,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * What is written down of what callers did and were refused.
+ * Settings of the audit log.
  *
- * @param file where; empty for nowhere
- * @param changes whether each change is
- * @param maxSizeBytes a larger file is put aside
- * @param files how many of them are kept, with the one that is written
+ * @param file the log file; empty for no audit log
+ * @param changes whether every write is logged
+ * @param maxSizeBytes the size at which the file is rotated
+ * @param files the number of files to keep, including the current one
  */
 public record AuditSettings(Optional<Path> file, boolean changes, long maxSizeBytes, int files) {
     static final Section SECTION = new Section("audit");
@@ -17,10 +17,10 @@ public record AuditSettings(Optional<Path> file, boolean changes, long maxSizeBy
             "file",
             Kind.optional(Kind.FOLDER),
             "",
-            "File that gets a JSON line for each administrative act, snapshot, login and denied call."
-                    + " Empty: no audit log.");
+            "Audit log file. It gets one JSON line for each administrative action, snapshot, login and"
+                    + " denied call. Empty: no audit log.");
     private static final Setting<Boolean> CHANGES = SECTION.setting(
-            "changes", Kind.SWITCH, "false", "Whether audit.file also gets a line for each change, without values.");
+            "changes", Kind.SWITCH, "false", "Whether audit.file also gets a line for each write. Values are not logged.");
     private static final Setting<Long> MAX_SIZE = SECTION.setting(
             "max-size",
             Kind.size("64KiB", "16GiB"),
@@ -30,7 +30,8 @@ public record AuditSettings(Optional<Path> file, boolean changes, long maxSizeBy
             "files",
             Kind.number(1, 1_000),
             "10",
-            "Number of audit files to keep, including the current one. Acts from older files move to FILE.acts.");
+            "Number of audit files to keep, including the current one. Administrative actions from older"
+                    + " files move to FILE.acts.");
 
     AuditSettings(Values values) {
         this(values.get(FILE), values.get(CHANGES), values.get(MAX_SIZE), values.get(FILES));

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Every setting that a program knows.
+ * All settings that a program declares.
  *
- * @param sections in the order in which people see them
+ * @param sections in the order in which help and documentation list them
  */
 record Catalog(List<Section> sections) {
     Catalog {

@@ -3,10 +3,10 @@ package dev.store.server.settings;
 import java.util.List;
 
 /**
- * Whether and where this member checks instances of services by connecting to them.
+ * Settings of active health checks, in which this member connects to service instances.
  *
- * @param enabled whether it does at all
- * @param allowed addresses that may be connected to
+ * @param enabled whether this member runs active checks
+ * @param allowed the addresses that it may connect to
  */
 public record ChecksSettings(boolean enabled, List<AddressRange> allowed) {
     static final Section SECTION = new Section("checks");
@@ -14,13 +14,15 @@ public record ChecksSettings(boolean enabled, List<AddressRange> allowed) {
             "enabled",
             Kind.SWITCH,
             "false",
-            "Whether this member connects to instances of services to check them. Set it alike on all members.");
+            "Whether this member runs active health checks by connecting to service instances. Use the"
+                    + " same value on all members.");
     private static final Setting<List<AddressRange>> ALLOWED = SECTION.setting(
             "allowed",
             Kind.listOf("ranges", AddressRange::parse),
             "",
-            "Addresses that may be checked, as a list such as 10.0.0.0/8, 127.0.0.1, fd00::/8. Nothing else is connected"
-                    + " to, whatever a name resolves to. Needed with checks.enabled.");
+            "Addresses that health checks may connect to, as a list such as 10.0.0.0/8, 127.0.0.1,"
+                    + " fd00::/8. The list also applies to the addresses that host names resolve to. Required with"
+                    + " checks.enabled.");
 
     public ChecksSettings {
         allowed = List.copyOf(allowed);

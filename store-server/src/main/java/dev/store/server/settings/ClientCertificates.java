@@ -1,11 +1,11 @@
 package dev.store.server.settings;
 
-/** Whether clients that come over TLS show certificates. */
+/** Whether TLS clients present certificates (mutual TLS). */
 public enum ClientCertificates {
-    /** Nobody is asked, and nobody known by one. */
+    /** Client certificates are not used to authenticate callers. */
     NONE,
-    /** Who has one is known by it. */
+    /** A client that presents a certificate is authenticated by it. */
     OPTIONAL,
-    /** Who has none is refused. */
+    /** A client without a certificate is rejected. */
     REQUIRE
 }

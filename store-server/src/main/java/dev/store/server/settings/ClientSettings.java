@@ -4,15 +4,15 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The gRPC port.
+ * Settings of the client port.
  *
- * @param listen address it is opened on
- * @param advertise where clients and members reach it
- * @param maxConnections most connections served at a time
- * @param maxCallsPerConnection most calls under way on one connection
- * @param keepaliveTime silence after which the server pings
- * @param keepaliveTimeout how long it waits for the answer
- * @param minKeepaliveInterval shortest interval at which clients may ping
+ * @param listen the address to listen on
+ * @param advertise the address at which clients and members reach it
+ * @param maxConnections the maximum number of client connections
+ * @param maxCallsPerConnection the maximum number of calls in flight on one connection
+ * @param keepaliveTime the idle time after which the server sends a ping
+ * @param keepaliveTimeout how long it waits for the response to a ping
+ * @param minKeepaliveInterval the shortest interval at which clients may ping
  */
 public record ClientSettings(
         Endpoint listen,
@@ -25,39 +25,39 @@ public record ClientSettings(
 
     static final Section SECTION = new Section("client");
     static final Setting<Endpoint> LISTEN =
-            SECTION.setting("listen", Kind.ENDPOINT, "127.0.0.1:7400", "Address of the gRPC port for clients.");
+            SECTION.setting("listen", Kind.ENDPOINT, "127.0.0.1:7400", "Address that the client port listens on, for gRPC and HTTP.");
     static final Setting<Optional<Endpoint>> ADVERTISE = SECTION.setting(
             "advertise",
             Kind.optional(Kind.ENDPOINT),
             "",
-            "host:port under which clients and members reach the gRPC port. Default: what cluster.members says of this"
-                    + " node, else client.listen.");
+            "host:port at which clients and members reach the client port. Default: this node's entry in"
+                    + " cluster.members, or else client.listen.");
     private static final Setting<Integer> MAX_CONNECTIONS = SECTION.setting(
             "max-connections",
             Kind.number(1, 1_000_000),
             "10000",
-            "Most connections served at a time; calls over further ones are refused with OVERLOADED.");
+            "Maximum number of client connections. Calls on further connections fail with OVERLOADED.");
     private static final Setting<Integer> MAX_CALLS = SECTION.setting(
             "max-calls-per-connection",
             Kind.number(1, 1_000_000),
             "10000",
-            "Most calls and streams under way on one connection; further ones wait at the client.");
+            "Maximum number of calls and streams in flight on one connection. Further calls wait in the client.");
     private static final Setting<Duration> KEEPALIVE_TIME = SECTION.setting(
             "keepalive-time",
             Kind.duration("1s", "2h"),
             "30s",
-            "A connection without traffic for this long is pinged.");
+            "The server pings a connection that has been idle for this long.");
     private static final Setting<Duration> KEEPALIVE_TIMEOUT = SECTION.setting(
             "keepalive-timeout",
             Kind.duration("100ms", "10m"),
             "10s",
-            "A ping without an answer for this long ends the connection.");
+            "The server closes a connection if a ping gets no response within this time.");
     private static final Setting<Duration> MIN_KEEPALIVE = SECTION.setting(
             "min-keepalive-interval",
             Kind.duration("10ms", "1h"),
             "5s",
-            "Clients that ping more often than this are disconnected; more than 5s acts as 5s, for members ping each"
-                    + " other too.");
+            "Clients that ping more often than this are disconnected. Values above 5s act as 5s, because"
+                    + " members also ping each other.");
 
     ClientSettings(Values values) {
         this(

@@ -9,36 +9,37 @@ import java.util.UUID;
 import java.util.function.Function;
 
 /**
- * The cluster that the node belongs to.
+ * Settings of the cluster that the node belongs to.
  *
- * @param name its name
- * @param id its Raft group
- * @param members voters of a new cluster; empty for a cluster of this node alone, or to join
+ * @param name the cluster's name
+ * @param id the id of its Raft group
+ * @param members the voters of a new cluster; empty for a single-node cluster, or to join an existing one
  * @param join whether to wait to be added to an existing cluster
  */
 public record ClusterSettings(String name, UUID id, List<InitialMember> members, boolean join) {
     static final Section SECTION = new Section("cluster");
     private static final Setting<String> NAME =
-            SECTION.setting("name", Kind.NAME, "store", "Name of the cluster, the same on all members.");
+            SECTION.setting("name", Kind.NAME, "store", "Name of the cluster. Use the same value on all members.");
     private static final Setting<Optional<UUID>> ID = SECTION.setting(
             "id",
             Kind.optional(Kind.ID),
             "",
-            "UUID of the Raft group, the same on all members. Default: derived from cluster.name. Name one where two"
-                    + " clusters of one name could meet.");
+            "UUID of the Raft group. Use the same value on all members. Default: derived from"
+                    + " cluster.name. Set it if two clusters with the same name could reach each other.");
     static final Setting<List<InitialMember>> MEMBERS = SECTION.setting(
             "members",
             Kind.listOf("members", InitialMember::parse),
             "",
-            "Voters of a new cluster, each name=raftHost:port/clientHost:port, the same list on each of them. A node with an"
-                    + " empty data directory asks them whether it must join as a replacement. Also read by a member that"
-                    + " was started at another address. Empty: a cluster of this node alone.");
+            "Voters of a new cluster, each as name=raftHost:port/clientHost:port. Use the same list on"
+                    + " all of them. A node with an empty data directory asks them whether it must join as a"
+                    + " replacement. A member that is restarted at a new address also reads the list. Empty: a"
+                    + " single-node cluster.");
     private static final Setting<Boolean> JOIN = SECTION.setting(
             "join",
             Kind.SWITCH,
             "false",
-            "Start with an empty data folder and wait to be added to an existing cluster; cluster.members must be"
-                    + " empty.");
+            "Start with an empty data directory and wait to be added to an existing cluster."
+                    + " cluster.members must be empty.");
 
     private static final int MAX_MEMBERS = 31;
 
@@ -64,7 +65,7 @@ public record ClusterSettings(String name, UUID id, List<InitialMember> members,
         }
     }
 
-    /** What the list of members says of this node. */
+    /** This node's entry in the list of members. */
     static Optional<InitialMember> self(Values values) {
         String name = values.get(NodeSettings.NAME);
         return values.get(MEMBERS).stream()
@@ -72,7 +73,10 @@ public record ClusterSettings(String name, UUID id, List<InitialMember> members,
                 .findFirst();
     }
 
-    /** Where others reach a port of this node: as set, else as the list of members says, else where it is opened. */
+    /**
+     * The advertised address of a port: the setting, or else this node's entry in the list of members, or else the
+     * listen address.
+     */
     static Endpoint advertised(
             Values values,
             Setting<Optional<Endpoint>> setting,

@@ -13,8 +13,9 @@ public record ConsulSettings(Optional<String> datacenter) {
             "datacenter",
             Kind.optional(Kind.text("[a-z0-9_-]{1,63}", "1 to 63 characters of a-z, 0-9, '-' and '_'")),
             "",
-            "Datacenter name in Consul's HTTP API; use the same on all members. If it is set, requests for another"
-                    + " datacenter are refused. Otherwise the name is dc1, and every name means this cluster.");
+            "Datacenter name in Consul's HTTP API. Use the same value on all members. If it is set,"
+                    + " requests for another datacenter are rejected. Otherwise the name is dc1, and every name"
+                    + " means this cluster.");
 
     ConsulSettings(Values values) {
         this(values.get(DATACENTER));

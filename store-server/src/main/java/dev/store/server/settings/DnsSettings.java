@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The DNS port.
+ * Settings of the DNS port.
  *
- * @param listen address it is opened on, if it is
- * @param chosen whether somebody set it: only then a node cannot do without
- * @param ttl how long answers may be kept
+ * @param listen the address to listen on; empty for no DNS port
+ * @param chosen whether the address was set explicitly, in which case the node does not start without the port
+ * @param ttl how long resolvers may cache a response
  */
 public record DnsSettings(Optional<Endpoint> listen, boolean chosen, Duration ttl) {
     private static final int AFTER_CLIENTS = 3;
@@ -18,14 +18,15 @@ public record DnsSettings(Optional<Endpoint> listen, boolean chosen, Duration tt
             "listen",
             Kind.optional(Kind.ENDPOINT),
             "",
-            "host:port of the DNS port, for UDP and TCP. Default: 127.0.0.1 and the port three above that of"
-                    + " client.listen, so 7403; for programs of this machine only, and not opened if it is in use. Set to"
-                    + " nothing: none.");
+            "host:port that the DNS port listens on, for UDP and TCP. Default: 127.0.0.1 and the port of"
+                    + " client.listen plus 3, normally 7403. The default port is local to this machine, and is"
+                    + " skipped if it is in use. An empty value disables the port.");
     private static final Setting<Duration> TTL = SECTION.setting(
             "ttl",
             Kind.duration("0s", "1h"),
             "0s",
-            "How long whoever asks may keep an answer. Instances that have gone are asked for that much longer.");
+            "How long resolvers may cache a DNS response. Clients may keep using a removed instance for"
+                    + " that long.");
 
     DnsSettings(Values values) {
         this(

@@ -1,6 +1,6 @@
 package dev.store.server.settings;
 
-/** A node's settings together with the texts that they were read from. */
+/** A node's settings, together with the raw value and the source of each. */
 public final class EffectiveSettings {
     private final ServerSettings settings;
     private final Values values;
@@ -10,12 +10,12 @@ public final class EffectiveSettings {
         this.values = values;
     }
 
-    /** The settings. */
+    /** The parsed settings. */
     public ServerSettings settings() {
         return settings;
     }
 
-    /** What they were read from. */
+    /** The raw values and their sources. */
     Values values() {
         return values;
     }

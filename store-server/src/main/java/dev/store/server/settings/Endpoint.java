@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A host and a TCP port.
  *
- * @param host name, IPv4 address, or IPv6 address without brackets
- * @param port 0 to 65535; 0 lets the system choose, for tests
+ * @param host a name, an IPv4 address, or an IPv6 address without brackets
+ * @param port 0 to 65535; 0 lets the system choose a port, for tests
  */
 public record Endpoint(String host, int port) {
     static final int MAX_PORT = 65_535;
@@ -22,7 +22,7 @@ public record Endpoint(String host, int port) {
     }
 
     /**
-     * Reads {@code host:port} or {@code [v6]:port}.
+     * Parses {@code host:port} or {@code [v6]:port}.
      *
      * @throws IllegalArgumentException whose message says what was expected
      */
@@ -31,12 +31,15 @@ public record Endpoint(String host, int port) {
         return new Endpoint(address.host(), address.port());
     }
 
-    /** Whether the host stands for all addresses of the machine, which nobody else can connect to. */
+    /** Whether the host is the wildcard address, which can be listened on but not connected to. */
     public boolean isWildcard() {
         return host.equals("0.0.0.0") || host.equals("::") || host.equals("0:0:0:0:0:0:0:0");
     }
 
-    /** What the JDK would make for a record takes each start of a node as long as the rest of its settings. */
+    /**
+     * Hand-written, because bootstrapping a record's generated method takes as much startup time as loading all other
+     * settings.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Endpoint that && port == that.port && host.equals(that.host);

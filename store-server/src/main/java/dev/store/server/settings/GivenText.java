@@ -1,10 +1,10 @@
 package dev.store.server.settings;
 
 /**
- * The text that somebody gave for a setting.
+ * The raw value that a source gives for a setting.
  *
- * @param text the text
- * @param origin where it came from, for people: {@code default}, {@code store.yaml:3}, {@code STORE_NODE_NAME} or
+ * @param text the value
+ * @param origin its source, for display: {@code default}, {@code store.yaml:3}, {@code STORE_NODE_NAME} or
  *     {@code --node.name}
  */
 record GivenText(String text, String origin) {

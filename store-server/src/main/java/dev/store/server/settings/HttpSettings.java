@@ -3,10 +3,10 @@ package dev.store.server.settings;
 import java.util.Optional;
 
 /**
- * The HTTP port.
+ * Settings of the HTTP port.
  *
- * @param listen address it is opened on, if it is
- * @param chosen whether somebody set it: only then a node cannot do without
+ * @param listen the address to listen on; empty for no HTTP port
+ * @param chosen whether the address was set explicitly, in which case the node does not start without the port
  */
 public record HttpSettings(Optional<Endpoint> listen, boolean chosen) {
     private static final int AFTER_CLIENTS = 2;
@@ -16,9 +16,10 @@ public record HttpSettings(Optional<Endpoint> listen, boolean chosen) {
             "listen",
             Kind.optional(Kind.ENDPOINT),
             "",
-            "host:port of the HTTP port, with etcd's JSON gateway. Default: 127.0.0.1 and the port two above that of"
-                    + " client.listen, so 7402; for programs of this machine only, and not opened if it is in use. Set to"
-                    + " nothing: none.");
+            "host:port that the HTTP port listens on. It serves all HTTP interfaces, including etcd's"
+                    + " JSON gateway. Default: 127.0.0.1 and the port of client.listen plus 2, normally 7402. The"
+                    + " default port is local to this machine, and is skipped if it is in use. An empty value"
+                    + " disables the port.");
 
     HttpSettings(Values values) {
         this(values.getUnlessSet(LISTEN, () -> UnaskedPort.above(values, AFTER_CLIENTS)), values.isSet(LISTEN));

@@ -13,7 +13,7 @@ public record InitialMember(String name, Endpoint raft, Endpoint client) {
     private static final Pattern FORM = Pattern.compile("([^=/]+)=([^=/]+)/([^=/]+)");
 
     /**
-     * Reads the written form.
+     * Parses the form {@code name=raftHost:port/clientHost:port}.
      *
      * @throws IllegalArgumentException whose message says what was expected
      */

@@ -17,21 +17,21 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which texts a setting takes, and the values that they stand for.
+ * The type of a setting: how its string is parsed, and which values are allowed.
  *
- * @param label what people are told to write
+ * @param label the name of the type in help and documentation
  * @param parser throws {@link IllegalArgumentException} whose message says what was expected
- * @param allowed which of the values that can be read are within bounds
- * @param range those bounds, for people; empty if there are none beyond the label
- * @param list whether a YAML sequence is allowed; it is joined with commas
+ * @param allowed tests whether a parsed value is within bounds
+ * @param range describes those bounds; empty if there are none
+ * @param list whether a YAML sequence is allowed; its items are joined with commas
  */
 record Kind<T>(String label, Function<String, T> parser, Predicate<T> allowed, String range, boolean list) {
-    /** A name of a node or a cluster. */
+    /** The name of a node or a cluster. */
     static final Kind<String> NAME = text(
             "[a-z0-9][a-z0-9-]{0," + (Limits.NAME_CHARACTERS - 1) + "}",
             "1 to " + Limits.NAME_CHARACTERS + " characters of a-z, 0-9 and '-', starting with a letter or digit");
 
-    static final Kind<Path> FOLDER = any("text", text -> path(text, "a folder"));
+    static final Kind<Path> FOLDER = any("text", text -> path(text, "a directory"));
     static final Kind<Path> FILE = any("text", text -> path(text, "a file"));
     static final Kind<Endpoint> ENDPOINT = any("host:port", Endpoint::parse);
     static final Kind<Boolean> SWITCH = any("true or false", text -> read(text, Kind::truth, "true or false"));
@@ -40,7 +40,7 @@ record Kind<T>(String label, Function<String, T> parser, Predicate<T> allowed, S
 
     private static final Pattern AROUND_SIGN = Pattern.compile("(?<!\\s)\\s*+([=/])\\s*+");
 
-    /** Text of a form. */
+    /** A string that matches a regular expression. */
     static Kind<String> text(String pattern, String range) {
         return new Kind<>("text", Function.identity(), Pattern.compile(pattern).asMatchPredicate(), range, false);
     }
@@ -72,7 +72,7 @@ record Kind<T>(String label, Function<String, T> parser, Predicate<T> allowed, S
                 false);
     }
 
-    /** A part of a whole. */
+    /** A fraction from 0 to 1. */
     static Kind<Double> share() {
         return new Kind<>(
                 "number",
@@ -90,18 +90,18 @@ record Kind<T>(String label, Function<String, T> parser, Predicate<T> allowed, S
         return between("duration", text -> read(text, TimeText::parse, TimeText.EXPECTED), least, most);
     }
 
-    /** Items with commas between, or a YAML list. */
+    /** A comma-separated list, or a YAML sequence. */
     static <T> Kind<List<T>> listOf(String items, Function<String, T> parser) {
         return new Kind<>(
                 "list of " + items, text -> items(text).stream().map(parser).toList(), value -> true, "", true);
     }
 
-    /** The items of a list; blanks around {@code =} and {@code /} belong to an item. */
+    /** Splits a list into items. Blanks around {@code =} and {@code /} do not separate items. */
     static List<String> items(String list) {
         return ListText.words(AROUND_SIGN.matcher(list).replaceAll("$1"));
     }
 
-    /** What may be left empty, because something else is derived then. */
+    /** A value that may be empty, for example because the default is derived from other settings. */
     static <T> Kind<Optional<T>> optional(Kind<T> kind) {
         return new Kind<>(
                 "text",
@@ -113,7 +113,7 @@ record Kind<T>(String label, Function<String, T> parser, Predicate<T> allowed, S
                 false);
     }
 
-    /** This kind with one more value outside its bounds, which means something of its own. */
+    /** Returns this type with one more allowed value, which is outside its bounds and has a special meaning. */
     Kind<T> or(String text, String meaning) {
         T value = parser.apply(text);
         return new Kind<>(label, parser, allowed.or(value::equals), range + ", or " + text + " for " + meaning, list);
@@ -135,7 +135,7 @@ record Kind<T>(String label, Function<String, T> parser, Predicate<T> allowed, S
                 false);
     }
 
-    /** What a reader makes of a text; it says by null or an exception that it is none of its kind. */
+    /** Runs a parser, which rejects a string by returning null or by throwing. */
     private static <T> T read(String text, Function<String, @Nullable T> reader, String expected) {
         try {
             T value = reader.apply(text);
@@ -167,7 +167,7 @@ record Kind<T>(String label, Function<String, T> parser, Predicate<T> allowed, S
         }
     }
 
-    /** The JDK also reads shorter forms, which are more likely slips. */
+    /** Accepts only the canonical form. The JDK also parses shorter forms, which are probably typos. */
     private static @Nullable UUID id(String text) {
         UUID id = UUID.fromString(text);
         return id.toString().equals(text.toLowerCase(Locale.ROOT)) ? id : null;

@@ -3,37 +3,37 @@ package dev.store.server.settings;
 import dev.store.api.Limits;
 
 /**
- * Limits that an operator may lower, and the sizes of queues.
+ * Settings for limits that an operator may lower, and for the read pool.
  *
- * @param requestBytes largest request
- * @param watchesPerStream most watches on one stream
- * @param watchesPerMember most watches on this node
- * @param readThreads threads for ranges, streams and hashes
- * @param readQueue most ranges that wait for a thread
+ * @param requestBytes the maximum size of a request
+ * @param watchesPerStream the maximum number of watches on one stream
+ * @param watchesPerMember the maximum number of watches on this node
+ * @param readThreads the number of threads for range reads, streamed ranges and hashes
+ * @param readQueue the maximum number of range reads that wait for a thread
  */
 public record LimitsSettings(
         long requestBytes, int watchesPerStream, int watchesPerMember, int readThreads, int readQueue) {
 
     static final Section SECTION = new Section("limits");
     private static final Setting<Long> REQUEST_BYTES = SECTION.setting(
-            "request-bytes", Kind.size("64KiB", Limits.REQUEST_BYTES / 1024 + "KiB"), "1536KiB", "Largest request.");
+            "request-bytes", Kind.size("64KiB", Limits.REQUEST_BYTES / 1024 + "KiB"), "1536KiB", "Maximum size of a request.");
     private static final Setting<Integer> WATCHES_PER_STREAM = SECTION.setting(
             "watches-per-stream",
             Kind.number(1, Limits.WATCHES_PER_STREAM),
             String.valueOf(Limits.WATCHES_PER_STREAM),
-            "Most watches on one stream.");
+            "Maximum number of watches on one stream.");
     private static final Setting<Integer> WATCHES_PER_MEMBER = SECTION.setting(
             "watches-per-member",
             Kind.number(1, Limits.WATCHES_PER_MEMBER),
             String.valueOf(Limits.WATCHES_PER_MEMBER),
-            "Most watches on this node.");
+            "Maximum number of watches on this node.");
     private static final Setting<Integer> READ_THREADS = SECTION.setting(
-            "read-threads", Kind.number(1, 256), "2", "Threads that evaluate ranges, streamed ranges and hashes.");
+            "read-threads", Kind.number(1, 256), "2", "Number of threads for range reads, streamed range reads and hashes.");
     private static final Setting<Integer> READ_QUEUE = SECTION.setting(
             "read-queue",
             Kind.number(1, 1_000_000),
             "4096",
-            "Most ranges that wait for a thread; further ones are refused with OVERLOADED.");
+            "Maximum number of range reads that wait for a thread. Further reads fail with OVERLOADED.");
 
     LimitsSettings(Values values) {
         this(

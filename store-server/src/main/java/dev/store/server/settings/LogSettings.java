@@ -1,7 +1,7 @@
 package dev.store.server.settings;
 
 /**
- * What is logged.
+ * Settings of the server log.
  *
  * @param level error, warn, info, debug or trace
  */
@@ -11,8 +11,8 @@ public record LogSettings(String level) {
             "level",
             Kind.oneOf("error", "warn", "info", "debug", "trace"),
             "info",
-            "Least severe level that is logged; debug adds what the libraries for Raft and the network say, trace their"
-                    + " details.");
+            "Lowest level that is logged. debug adds the messages of the Raft and network libraries, and"
+                    + " trace adds their debug output.");
 
     LogSettings(Values values) {
         this(values.get(LEVEL));

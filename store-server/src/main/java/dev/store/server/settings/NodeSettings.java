@@ -4,27 +4,27 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * Who this node is.
+ * Settings of this node.
  *
- * @param name unique in the cluster
- * @param data folder of everything it keeps
- * @param shutdownTimeout longest time that a stop may take
+ * @param name its name, which is unique in the cluster
+ * @param data its data directory
+ * @param shutdownTimeout the maximum duration of a graceful shutdown
  * @param warmUp whether the process warms up its request path after a start
  */
 public record NodeSettings(String name, Path data, Duration shutdownTimeout, boolean warmUp) {
     static final Section SECTION = new Section("node");
     static final Setting<String> NAME =
-            SECTION.setting("name", Kind.NAME, "n1", "Name of this node, unique in the cluster. Never changes.");
+            SECTION.setting("name", Kind.NAME, "n1", "Name of this node. It must be unique in the cluster, and cannot be changed later.");
     private static final Setting<Path> DATA = SECTION.setting(
             "data",
             Kind.FOLDER,
             "store-data",
-            "Folder that holds everything the node keeps: log, snapshots, database. Created if it does not exist.");
+            "Data directory, with the Raft log, snapshots and database. It is created if it does not exist.");
     private static final Setting<Duration> SHUTDOWN_TIMEOUT = SECTION.setting(
             "shutdown-timeout",
             Kind.duration("1s", "10m"),
             "15s",
-            "Longest time between SIGTERM and the end of the process; past it the process ends at once.");
+            "Maximum time for a graceful shutdown after SIGTERM. After it, the process exits immediately.");
     private static final Setting<Boolean> WARM_UP = SECTION.setting(
             "warm-up",
             Kind.SWITCH,

@@ -3,11 +3,11 @@ package dev.store.server.settings;
 import java.time.Duration;
 
 /**
- * Patience with other members.
+ * Timeouts for calls to other members.
  *
- * @param proposeTimeout for a forwarded change
+ * @param proposeTimeout for a forwarded write
  * @param readTimeout for other forwarded calls, and for reads without a deadline
- * @param statusTimeout for the state of a member
+ * @param statusTimeout for a status query
  */
 public record PeerSettings(Duration proposeTimeout, Duration readTimeout, Duration statusTimeout) {
     static final Section SECTION = new Section("peer");
@@ -15,15 +15,16 @@ public record PeerSettings(Duration proposeTimeout, Duration readTimeout, Durati
             "propose-timeout",
             Kind.duration("100ms", "5m"),
             "10s",
-            "How long a follower waits for the leader's answer to a forwarded change. After it the outcome is unknown.");
+            "How long a follower waits for the leader's response to a forwarded write. After this"
+                    + " timeout, the outcome of the write is unknown.");
     private static final Setting<Duration> READ_TIMEOUT = SECTION.setting(
             "read-timeout",
             Kind.duration("100ms", "5m"),
             "5s",
-            "How long a follower waits for the leader's answer to other calls, and how long a read without a deadline"
-                    + " waits in all.");
+            "How long a follower waits for the leader's response to other calls. It is also the total"
+                    + " timeout of a read without a deadline.");
     private static final Setting<Duration> STATUS_TIMEOUT = SECTION.setting(
-            "status-timeout", Kind.duration("100ms", "1m"), "2s", "How long a member may take to tell its state.");
+            "status-timeout", Kind.duration("100ms", "1m"), "2s", "How long to wait for the status of another member.");
 
     PeerSettings(Values values) {
         this(values.get(PROPOSE_TIMEOUT), values.get(READ_TIMEOUT), values.get(STATUS_TIMEOUT));

@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** Collects what is wrong, so that it can be reported all at once. */
+/** Collects the errors in the settings, so that they can all be reported at once. */
 final class Problems {
     private final Set<String> found = new LinkedHashSet<>();
 
-    /** Notes a problem. */
+    /** Adds an error. */
     void add(String problem) {
         found.add(problem);
     }

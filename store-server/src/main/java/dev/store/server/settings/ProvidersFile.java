@@ -31,7 +31,9 @@ final class ProvidersFile {
 
     private ProvidersFile() {}
 
-    /** @throws Invalid with the first mistake */
+    /**
+     * @throws Invalid with the first error
+     */
     static List<IdentityProvider> read(Path file) {
         try {
             if (Files.size(file) > MAX_BYTES) {

@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The Raft port and elections.
+ * Settings of the Raft port and of elections.
  *
- * @param listen address it is opened on
- * @param advertise where other members reach it
- * @param electionTimeoutMin shortest silence of a leader before an election
- * @param electionTimeoutMax longest silence of a leader before an election
- * @param stepOver name of a log entry whose commands are left out; empty for none
+ * @param listen the address to listen on
+ * @param advertise the address at which other members reach it
+ * @param electionTimeoutMin the lower bound of the randomized election timeout
+ * @param electionTimeoutMax the upper bound of the randomized election timeout
+ * @param stepOver identifies a log entry whose commands are skipped; empty for none
  */
 public record RaftSettings(
         Endpoint listen,
@@ -21,30 +21,31 @@ public record RaftSettings(
 
     static final Section SECTION = new Section("raft");
     static final Setting<Endpoint> LISTEN =
-            SECTION.setting("listen", Kind.ENDPOINT, "127.0.0.1:7401", "Address of the Raft port for other members.");
+            SECTION.setting("listen", Kind.ENDPOINT, "127.0.0.1:7401", "Address that the Raft port listens on, for other members.");
     static final Setting<Optional<Endpoint>> ADVERTISE = SECTION.setting(
             "advertise",
             Kind.optional(Kind.ENDPOINT),
             "",
-            "host:port under which other members reach the Raft port. Default: what cluster.members says of this node,"
-                    + " else raft.listen.");
+            "host:port at which other members reach the Raft port. Default: this node's entry in"
+                    + " cluster.members, or else raft.listen.");
     private static final Setting<Duration> ELECTION_MIN = SECTION.setting(
             "election-timeout-min",
             Kind.duration("100ms", "1m"),
             "1s",
-            "Shortest silence of the leader after which a follower stands for election. Much longer than a round trip"
-                    + " and a pause of the JVM.");
+            "Minimum time without contact from the leader before a follower starts an election. It"
+                    + " should be much longer than a network round trip plus a JVM pause.");
     static final Setting<Duration> ELECTION_MAX = SECTION.setting(
             "election-timeout-max",
             Kind.duration("120ms", "2m"),
             "2s",
-            "Longest such silence; at least 1.2 times the shortest, so that votes do not split.");
+            "Maximum time without contact from the leader before a follower starts an election. It must"
+                    + " be at least 1.2 times the minimum, to avoid split votes.");
     private static final Setting<String> STEP_OVER = SECTION.setting(
             "step-over",
-            Kind.text("([0-9]{1,18}@[0-9]{1,18})?", "INDEX@TIME, as the log of a member names the entry"),
+            Kind.text("([0-9]{1,18}@[0-9]{1,18})?", "INDEX@TIME, as shown in a member's log"),
             "",
-            "A log entry whose commands are left out because it ends every member that applies it. Set it alike on all"
-                    + " members; see operations.md.");
+            "Skip the commands of one log entry, to recover from an entry that crashes every member that"
+                    + " applies it. Use the same value on all members. See docs/operations/troubleshooting.md.");
 
     RaftSettings(Values values) {
         this(
@@ -53,7 +54,7 @@ public record RaftSettings(
                 values.get(ELECTION_MIN),
                 values.get(ELECTION_MAX),
                 values.get(STEP_OVER));
-        // Two candidates whose timeouts are drawn from a narrow interval split the votes again and again (Raft §5.2).
+        // Candidates whose timeouts are drawn from a narrow interval split the vote repeatedly (Raft §5.2).
         long least = electionTimeoutMin.toMillis() * 12 / 10;
         values.check(
                 electionTimeoutMax.toMillis() >= least,

@@ -3,7 +3,10 @@ package dev.store.server.settings;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One section of {@code store.yaml}; the record that holds its values declares its settings here, as constants. */
+/**
+ * One section of {@code store.yaml}. The record that holds the section's values declares its settings here, as
+ * constants.
+ */
 final class Section {
     private final String name;
     private final List<Setting<?>> settings = new ArrayList<>();
@@ -13,7 +16,7 @@ final class Section {
     }
 
     /**
-     * Declares a setting of this section; people see settings in the order in which they are declared.
+     * Declares a setting of this section. Help and documentation list settings in the order of declaration.
      *
      * @param key its name within the section
      */

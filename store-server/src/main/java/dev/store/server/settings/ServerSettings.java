@@ -3,7 +3,7 @@ package dev.store.server.settings;
 import java.util.List;
 import java.util.Optional;
 
-/** All settings of a node: the sections of {@code store.yaml}, each of which declares what is in it. */
+/** All settings of a node, with one component for each section of {@code store.yaml}. */
 public record ServerSettings(
         NodeSettings node,
         ClientSettings client,
@@ -61,7 +61,7 @@ public record ServerSettings(
                 new AuditSettings(values),
                 new TracingSettings(values),
                 new LogSettings(values));
-        // Defaults stand in for wrong values, and would be blamed for what is wrong between sections.
+        // Invalid values were replaced by defaults, which could cause misleading errors in the checks across sections.
         if (values.sound()) {
             checkPorts(values);
             checkPatience(values);
@@ -74,7 +74,7 @@ public record ServerSettings(
                 client.listen().port() == 0 || !client.listen().equals(raft.listen()),
                 RaftSettings.LISTEN,
                 raft.listen(),
-                "another address than client.listen");
+                "an address other than client.listen");
         checkApart(values, HttpSettings.LISTEN, http.listen());
         checkApart(values, DnsSettings.LISTEN, dns.listen());
         values.check(
@@ -83,7 +83,7 @@ public record ServerSettings(
                         || !dns.listen().equals(http.listen()),
                 DnsSettings.LISTEN,
                 dns.listen().map(Endpoint::toString).orElse(""),
-                "another address than http.listen");
+                "an address other than http.listen");
     }
 
     private void checkApart(Values values, Setting<?> setting, Optional<Endpoint> listen) {
@@ -92,10 +92,12 @@ public record ServerSettings(
                         !own.equals(client.listen()) && !own.equals(raft.listen()),
                         setting,
                         own,
-                        "another address than client.listen and raft.listen"));
+                        "an address other than client.listen and raft.listen"));
     }
 
-    /** Else each change that meets an election would have an unknown outcome. */
+    /**
+     * The propose timeout must outlast an election, or every write during an election would have an unknown outcome.
+     */
     private void checkPatience(Values values) {
         values.check(
                 peer.proposeTimeout().compareTo(raft.electionTimeoutMax()) > 0,

@@ -3,16 +3,16 @@ package dev.store.server.settings;
 import java.util.Locale;
 
 /**
- * One setting, declared once in its {@link Section}: flag, environment variable, help, docs/reference/settings.md, bounds and errors
- * follow from it.
+ * The declaration of one setting in its {@link Section}. The flag, environment variable, help text,
+ * docs/reference/settings.md, validation and error messages are all derived from it.
  *
- * @param name dotted name, as in the file and after {@code --}
- * @param kind which texts it takes
- * @param defaultText text that stands if nobody sets it; empty for a value that is derived from others
- * @param meaning one sentence or two for people, without what the kind says
+ * @param name the dotted name, as in the file and after {@code --}
+ * @param kind its type and bounds
+ * @param defaultText the default value; empty if the default is derived from other settings
+ * @param meaning a short description, which does not repeat the type or bounds
  */
 record Setting<T>(String name, Kind<T> kind, String defaultText, String meaning) {
-    /** Name of the environment variable that sets it. */
+    /** The name of the environment variable that sets it. */
     String environmentName() {
         return "STORE_" + name.replace('.', '_').replace('-', '_').toUpperCase(Locale.ROOT);
     }

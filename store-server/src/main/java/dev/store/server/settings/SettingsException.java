@@ -2,7 +2,7 @@ package dev.store.server.settings;
 
 import java.util.List;
 
-/** Settings that cannot be used; holds every problem that was found, not only the first. */
+/** Thrown for invalid settings. It holds every error that was found, not only the first. */
 public final class SettingsException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -13,7 +13,7 @@ public final class SettingsException extends RuntimeException {
         this.problems = List.copyOf(problems);
     }
 
-    /** One sentence for each problem. */
+    /** One message for each error. */
     public List<String> problems() {
         return problems;
     }

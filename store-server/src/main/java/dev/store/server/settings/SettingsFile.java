@@ -25,7 +25,7 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 
-/** Reads {@code store.yaml} into texts with the lines they stand on. */
+/** Parses {@code store.yaml} into raw values with their line numbers. */
 final class SettingsFile {
     private static final int MAX_BYTES = 1 << 20;
     private static final Set<String> CONTEXTS_KEYS = Set.of("current", "contexts");
@@ -41,7 +41,7 @@ final class SettingsFile {
         this.problems = problems;
     }
 
-    /** The settings of a file; what is wrong with it goes to the problems. */
+    /** Reads the settings of a file, and adds any errors to {@code problems}. */
     static Map<String, GivenText> read(Catalog catalog, Path file, Problems problems) {
         SettingsFile reader = new SettingsFile(catalog, file.toString(), problems);
         try {
@@ -100,14 +100,14 @@ final class SettingsFile {
         if (root instanceof MappingNode mapping) {
             readMapping("", mapping);
         } else if (!(root instanceof ScalarNode scalar && scalar.getValue().isBlank())) {
-            problems.add(at(root) + ": a document that is no mapping (expected: sections such as node: and cluster:)");
+            problems.add(at(root) + ": the document is not a mapping (expected: sections such as node: and cluster:)");
         }
     }
 
     private void readMapping(String prefix, MappingNode mapping) {
         for (NodeTuple entry : mapping.getValue()) {
             if (!(entry.getKeyNode() instanceof ScalarNode name)) {
-                problems.add(at(entry.getKeyNode()) + ": a key that is no text");
+                problems.add(at(entry.getKeyNode()) + ": a key is not a string");
                 continue;
             }
             String path = prefix + name.getValue();
@@ -133,7 +133,7 @@ final class SettingsFile {
             if (item instanceof ScalarNode scalar) {
                 joined.add(scalar.getValue());
             } else {
-                problems.add(at(item) + ": " + path + ": an item that is no text");
+                problems.add(at(item) + ": " + path + ": a list item is not a string");
             }
         }
         put(path, name, joined.toString());
@@ -150,7 +150,7 @@ final class SettingsFile {
         }
     }
 
-    /** Whether a name is that of a section, which stays empty where everything in it is commented out. */
+    /** Whether a name is that of a section. A section is null in YAML if all its keys are commented out. */
     private boolean isSection(String name) {
         return catalog.sections().stream().anyMatch(section -> section.name().equals(name));
     }

@@ -1,6 +1,6 @@
 package dev.store.server.settings;
 
-/** Turns sources into valid settings, or into the list of everything that is wrong with them. */
+/** Loads and validates settings from their sources, and reports all errors at once. */
 public final class SettingsLoader {
     private SettingsLoader() {}
 

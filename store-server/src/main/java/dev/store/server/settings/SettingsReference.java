@@ -10,12 +10,12 @@ public final class SettingsReference {
 
     private SettingsReference() {}
 
-    /** What {@code --help} says of each flag, no wider than a terminal. */
+    /** The help text of all flags, wrapped to the width of a terminal. */
     public static List<String> flags() {
         return flags(ServerSettings.CATALOG);
     }
 
-    /** Whether a flag may stand without a value. */
+    /** Whether a flag is boolean, and so may be given without a value. */
     public static boolean isSwitch(String name) {
         return ServerSettings.CATALOG
                 .find(name)

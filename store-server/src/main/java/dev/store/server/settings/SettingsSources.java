@@ -10,14 +10,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where settings come from, the strongest last: defaults, file, environment, flags.
+ * The sources of settings. Later sources override earlier ones: defaults, file, environment, flags.
  *
- * @param file the file, or null for none
- * @param environment environment variables; only those of the form {@code STORE_SECTION_KEY} count
+ * @param file the settings file, or null for none
+ * @param environment the environment variables; only those of the form {@code STORE_SECTION_KEY} are used
  * @param flags values by dotted name
  */
 public record SettingsSources(@Nullable Path file, Map<String, String> environment, Map<String, String> flags) {
-    /** Files of variables for containers keep the quotes that a shell would take off. */
+    /** Environment files for containers keep the quotes that a shell would remove. */
     private static final Pattern QUOTED = Pattern.compile("^([\"'])(.*)\\1$", Pattern.DOTALL);
 
     /**
@@ -40,7 +40,7 @@ public record SettingsSources(@Nullable Path file, Map<String, String> environme
         return SettingsFile.holdsContexts(file);
     }
 
-    /** What counts for each setting. */
+    /** Merges the sources into the effective raw value of each setting. */
     Values read(Catalog catalog, Problems problems) {
         Map<String, GivenText> given = new LinkedHashMap<>();
         if (file != null) {
@@ -61,7 +61,8 @@ public record SettingsSources(@Nullable Path file, Map<String, String> environme
     private Map<String, GivenText> fromEnvironment(Catalog catalog, Problems problems) {
         Map<String, String> names = new LinkedHashMap<>();
         catalog.settings().forEach(setting -> names.put(setting.environmentName(), setting.name()));
-        // Other programs of Store have variables of their own (STORE_ENDPOINTS): only sections of the file are ours.
+        // Other Store programs have their own variables (STORE_ENDPOINTS), so only those named after a section belong
+        // to the server.
         List<String> prefixes = catalog.sections().stream()
                 .map(section -> "STORE_" + section.name().toUpperCase(Locale.ROOT) + "_")
                 .toList();

@@ -3,12 +3,12 @@ package dev.store.server.settings;
 import java.time.Duration;
 
 /**
- * When snapshots are taken.
+ * Settings of Raft snapshots and log retention.
  *
- * @param logBytes growth of the log that triggers one
- * @param interval time that triggers one; zero for never
- * @param keepLogEntries log entries kept before a snapshot
- * @param keepLogBytes most bytes of them
+ * @param logBytes the log growth that triggers a snapshot
+ * @param interval the time that triggers a snapshot; zero for never
+ * @param keepLogEntries the number of log entries to keep before a snapshot
+ * @param keepLogBytes the maximum size of those entries
  */
 public record SnapshotSettings(long logBytes, Duration interval, long keepLogEntries, long keepLogBytes) {
     static final Section SECTION = new Section("snapshot");
@@ -26,12 +26,13 @@ public record SnapshotSettings(long logBytes, Duration interval, long keepLogEnt
             "keep-log-entries",
             Kind.number(0, 10_000_000),
             "10000",
-            "Log entries kept before a snapshot, so that a member that was away briefly needs no snapshot.");
+            "Number of log entries to keep before a snapshot, so that a member that was down briefly can"
+                    + " catch up without a snapshot.");
     private static final Setting<Long> KEEP_BYTES = SECTION.setting(
             "keep-log-bytes",
             Kind.size("0", "1TiB"),
             "256MiB",
-            "Most bytes of those entries; more are kept only for a member that is being brought up to date.");
+            "Maximum size of those entries. More are kept only while a member is catching up.");
 
     SnapshotSettings(Values values) {
         this(values.get(LOG_BYTES), values.get(INTERVAL), values.get(KEEP_ENTRIES), values.get(KEEP_BYTES));

@@ -1,22 +1,22 @@
 package dev.store.server.settings;
 
-/** How far a node goes with encryption, in the order in which a running cluster is taken through. */
+/** The TLS mode of a node. A running cluster enables TLS by passing through the modes in this order. */
 public enum TlsMode {
-    /** Nothing is encrypted. */
+    /** TLS is off. */
     OFF,
-    /** Whoever speaks TLS is served as well; members dial each other without. */
+    /** Both TLS and plain text are accepted. Members connect to each other in plain text. */
     ACCEPT,
-    /** Members dial each other with TLS; who comes without is served as well. */
+    /** Both TLS and plain text are accepted. Members connect to each other with TLS. */
     PREFER,
-    /** Nobody is served without TLS. */
+    /** Only TLS is accepted. */
     REQUIRE;
 
-    /** Whether other members are dialed with TLS. */
+    /** Whether connections to other members use TLS. */
     public boolean dials() {
         return this == PREFER || this == REQUIRE;
     }
 
-    /** Whether connections without TLS are served. */
+    /** Whether plain-text connections are accepted. */
     public boolean takesPlain() {
         return this != REQUIRE;
     }

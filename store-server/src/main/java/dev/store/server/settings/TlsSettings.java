@@ -5,16 +5,16 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Encryption on all ports.
+ * TLS settings for the client, Raft and HTTP ports.
  *
- * @param mode how far it goes; the first three files are there unless it is off
- * @param certificate PEM file with this node's certificate, and those between it and its CA
+ * @param mode the TLS mode; unless it is off, the certificate, key and CA files are present
+ * @param certificate PEM file with this node's certificate, followed by any intermediate certificates
  * @param key PEM file with its private key
- * @param authorities PEM file with the CAs whose certificates are believed
- * @param revocations file with lists of revoked certificates
- * @param clientCertificates whether clients show theirs
- * @param proxyCertificates folder with those that proxies are handed
- * @param memberName DNS name in the certificate of a member, with {@code {name}} for its own name
+ * @param authorities PEM file with the trusted CAs
+ * @param revocations file with certificate revocation lists
+ * @param clientCertificates whether clients present certificates
+ * @param proxyCertificates directory with the certificates that are distributed to proxies
+ * @param memberName the DNS name in a member certificate, with {@code {name}} for the member's name
  */
 public record TlsSettings(
         TlsMode mode,
@@ -31,24 +31,27 @@ public record TlsSettings(
             "mode",
             Kind.oneOf("off", "accept", "prefer", "require"),
             "off",
-            "Encryption on all ports. accept: TLS is served beside plain text; prefer: members also dial each other with"
-                    + " TLS; require: plain text is refused. A running cluster goes through them in this order.");
+            "TLS on the client, Raft and HTTP ports; DNS is never encrypted. accept: both TLS and plain"
+                    + " text are accepted. prefer: members also connect to each other with TLS. require: plain"
+                    + " text is rejected. Take a running cluster through the modes in this order.");
     private static final Setting<Optional<Path>> CERTIFICATE = SECTION.setting(
             "certificate",
             Kind.optional(Kind.FILE),
             "",
-            "PEM file with the certificate of this node, followed by those between it and its CA. This file and the next"
-                    + " three are looked at every two seconds, and taken over while the node runs.");
+            "PEM file with this node's certificate, followed by any intermediate certificates. This file"
+                    + " and those of tls.key, tls.authorities and tls.revocations are checked every two seconds,"
+                    + " and reloaded without a restart.");
     private static final Setting<Optional<Path>> KEY = SECTION.setting(
             "key",
             Kind.optional(Kind.FILE),
             "",
-            "PEM file with the private key of that certificate, without a password.");
+            "PEM file with the private key of that certificate. The key must not be encrypted.");
     private static final Setting<Optional<Path>> AUTHORITIES = SECTION.setting(
             "authorities",
             Kind.optional(Kind.FILE),
             "",
-            "PEM file with the CAs that vouch for members and clients; several while one replaces another.");
+            "PEM file with the CAs that sign member and client certificates. It holds several during a"
+                    + " CA rotation.");
     private static final Setting<Optional<Path>> REVOCATIONS = SECTION.setting(
             "revocations",
             Kind.optional(Kind.FILE),
@@ -58,20 +61,23 @@ public record TlsSettings(
             "client-certificates",
             Kind.oneOf("none", "optional", "require"),
             "optional",
-            "Whether clients that speak TLS show a certificate. Who shows one is known by its name.");
+            "Whether TLS clients present a certificate (mutual TLS). A client that presents one is"
+                    + " authenticated by the name in it.");
     private static final Setting<Optional<Path>> PROXY_CERTIFICATES = SECTION.setting(
             "proxy-certificates",
             Kind.optional(Kind.FILE),
             "",
-            "Folder with certificates that Envoy is handed: USER.pem and USER-key.pem for the user that it proves to be, and"
-                    + " ca.pem. Looked at every two seconds. Needs tls.mode: require. Default: none.");
+            "Directory with certificates to distribute to Envoy: ca.pem, and USER.pem and USER-key.pem"
+                    + " for the user that a proxy authenticates as. It is checked every two seconds. Requires"
+                    + " tls.mode: require. Default: none.");
     private static final Setting<String> MEMBER_NAME = SECTION.setting(
             "member-name",
             Kind.text(
                     "(?=.{1,253})[a-zA-Z0-9.-]*(\\{name\\})?[a-zA-Z0-9.-]*",
-                    "a DNS name, in which {name} may stand for that of the member"),
+                    "a DNS name, in which {name} may stand for the member's name"),
             "{name}.member.store",
-            "DNS name that makes a certificate one of a member; {name} stands for its node.name. In YAML it needs quotes.");
+            "DNS name that marks a certificate as a member certificate. {name} stands for the member's"
+                    + " node.name. Quote the value in YAML.");
 
     TlsSettings(Values values) {
         this(
@@ -83,19 +89,19 @@ public record TlsSettings(
                 ClientCertificates.valueOf(values.get(CLIENT_CERTIFICATES).toUpperCase(Locale.ROOT)),
                 values.get(PROXY_CERTIFICATES),
                 values.get(MEMBER_NAME));
-        // Keys go over the client port, and there must be no other way to ask for them.
+        // Private keys are sent over the client port, so that port must not accept plain text.
         values.check(
                 proxyCertificates.isEmpty() || mode == TlsMode.REQUIRE,
                 PROXY_CERTIFICATES,
                 proxyCertificates.map(Path::toString).orElse(""),
-                "tls.mode: require beside it");
+                "tls.mode: require together with it");
         if (mode == TlsMode.OFF) {
-            // Else somebody might think that his certificate is in use.
+            // Otherwise an operator might believe that the certificate is in use.
             values.check(
                     certificate.isEmpty() || values.isSet(MODE),
                     MODE,
                     "not set",
-                    "accept, prefer or require, as tls.certificate is set; off if that is meant");
+                    "accept, prefer or require, because tls.certificate is set; or an explicit off");
         } else {
             checkFile(values, CERTIFICATE);
             checkFile(values, KEY);
@@ -114,6 +120,6 @@ public record TlsSettings(
                 values.get(setting).isPresent(),
                 setting,
                 "not set",
-                "a PEM file, as tls.mode is " + mode.name().toLowerCase(Locale.ROOT));
+                "a PEM file, because tls.mode is " + mode.name().toLowerCase(Locale.ROOT));
     }
 }

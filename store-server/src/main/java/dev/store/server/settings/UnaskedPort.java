@@ -4,19 +4,22 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A port that is open without anybody's asking: on loopback, beside that of clients, where no member of the cluster needs it. */
+/**
+ * Computes the default address of the HTTP and DNS ports: on loopback, at a fixed offset from the client port, unless a
+ * member of the cluster needs that port.
+ */
 final class UnaskedPort {
     private UnaskedPort() {}
 
     /**
-     * Where it is; empty if there is no place for it.
+     * Returns the default address, or empty if there is none.
      *
-     * @param places how far it lies above the port of clients: the nodes of a local cluster have ten ports each
+     * @param places the offset from the client port; each node of a local cluster has ten ports
      */
     static Optional<Endpoint> above(Values values, int places) {
         int clients = values.get(ClientSettings.LISTEN).port();
         int port = clients + places;
-        // Ports of members that are started later on this machine must be free then.
+        // Leave the ports free that other members on this machine may open later.
         IntStream taken = Stream.concat(
                         Stream.of(values.get(RaftSettings.LISTEN)),
                         values.get(ClusterSettings.MEMBERS).stream()

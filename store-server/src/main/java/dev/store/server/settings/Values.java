@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** What counts for each setting, read as values; notes what is wrong with them. */
+/** The effective raw value of each setting. It parses the values on demand, and records their errors. */
 final class Values {
     private final Catalog catalog;
     private final Map<String, GivenText> given;
@@ -18,12 +18,12 @@ final class Values {
         this.problems = problems;
     }
 
-    /** The settings that have values here. */
+    /** The declarations of the settings. */
     Catalog catalog() {
         return catalog;
     }
 
-    /** The value of a setting; that of its default if what was given is not allowed, which is noted. */
+    /** Parses a setting. If the value is invalid, records the error and returns the default. */
     <T> T get(Setting<T> setting) {
         Kind<T> kind = setting.kind();
         String text = text(setting);
@@ -39,14 +39,16 @@ final class Values {
         return kind.parser().apply(setting.defaultText());
     }
 
-    /** The value of a setting, or what follows from others if it has none; that is then what people are shown. */
+    /**
+     * Parses a setting, or derives its value if it is empty. The derived value is then shown in the printed settings.
+     */
     <T> T getOr(Setting<Optional<T>> setting, Supplier<T> derived) {
         T value = get(setting).orElseGet(derived);
         given.put(setting.name(), new GivenText(value.toString(), origin(setting)));
         return value;
     }
 
-    /** The value of a setting that may be set to nothing; what follows from others only if nobody set it. */
+    /** Parses a setting that may be explicitly set to empty. The value is derived only if no source sets it. */
     <T> Optional<T> getUnlessSet(Setting<Optional<T>> setting, Supplier<Optional<T>> derived) {
         if (isSet(setting)) {
             return get(setting);
@@ -56,12 +58,12 @@ final class Values {
         return value;
     }
 
-    /** Whether somebody set it. */
+    /** Whether any source sets the setting. */
     boolean isSet(Setting<?> setting) {
         return !origin(setting).equals(GivenText.DEFAULT);
     }
 
-    /** Notes that a value is not as expected, unless it is. */
+    /** Records an error unless {@code valid} is true. */
     void check(boolean valid, Setting<?> setting, Object value, String expected) {
         if (!valid) {
             sound = false;
@@ -69,18 +71,18 @@ final class Values {
         }
     }
 
-    /** Whether nothing is wrong with any value so far. */
+    /** Whether all values so far are valid. */
     boolean sound() {
         return sound;
     }
 
-    /** The text that counts. */
+    /** The effective raw value. */
     String text(Setting<?> setting) {
         GivenText text = given.get(setting.name());
         return text == null ? setting.defaultText() : text.text().strip();
     }
 
-    /** Where it came from: {@code default}, a file and line, a variable or a flag. */
+    /** The source of the value: {@code default}, a file and line, a variable or a flag. */
     String origin(Setting<?> setting) {
         GivenText text = given.get(setting.name());
         return text == null ? GivenText.DEFAULT : text.origin();

@@ -12,7 +12,7 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
-/** Strict access to the fields of one YAML mapping. Every mistake is an {@link Invalid} that names its line. */
+/** Strict access to the fields of one YAML mapping. Every error is an {@link Invalid} that names its line. */
 final class YamlFields {
     private static final int MAX_TEXT = 1_000;
     private static final int MAX_ITEMS = 1_000;
@@ -20,7 +20,7 @@ final class YamlFields {
     private final Node mapping;
     private final Map<String, Node> fields = new LinkedHashMap<>();
 
-    /** A mistake in the file. */
+    /** An error in the file. */
     static final class Invalid extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -49,7 +49,7 @@ final class YamlFields {
         }
     }
 
-    /** Refuses all other keys, because ignoring a misspelled condition would widen a rule. */
+    /** Rejects all other keys, because ignoring a misspelled condition would widen a rule. */
     YamlFields only(String... known) {
         for (String key : fields.keySet()) {
             if (!List.of(known).contains(key)) {

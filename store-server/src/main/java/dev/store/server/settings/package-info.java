@@ -1,4 +1,4 @@
-/** The settings of a node: one file, the environment and flags, read into validated records. */
+/** The settings of a node, loaded from a file, the environment and flags into validated records. */
 @NullMarked
 package dev.store.server.settings;
 

@@ -12,21 +12,24 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Lets calls in once this node has something to answer from. One that waits to be added to a cluster, or to be filled, stands
- * in clients' lists like any other, and would tell them that there is no service, no lock and no key.
+ * Rejects client calls with {@code NOT_READY} until this node has state to serve. A node that is waiting to join a
+ * cluster, or to receive a snapshot, is already in clients' endpoint lists. Without this check it would report that no
+ * service, lock or key exists.
  */
 public final class Admission implements ServerInterceptor {
-    /** These tell of the node itself. */
+    /** Methods that describe the node itself, and are always served. */
     private static final Set<String> ALWAYS =
             Set.of("store.v1.Maintenance/Status", "etcdserverpb.Maintenance/Status", "etcdserverpb.Maintenance/Alarm");
 
-    /** Health and reflection. */
+    /** The prefix of the health and reflection services, which are always served. */
     private static final String ALWAYS_PREFIX = "grpc.";
 
     private final Supplier<ReplicaInfo> replica;
     private volatile boolean open;
 
-    /** @param replica the replica, as it has just been started */
+    /**
+     * @param replica supplies the status of the replica, which has just been started
+     */
     public Admission(Supplier<ReplicaInfo> replica) {
         this.replica = replica;
         this.open = replica.get().appliedIndex() >= 0;
@@ -37,8 +40,8 @@ public final class Admission implements ServerInterceptor {
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         if (!open && !tellsOfTheNode(call.getMethodDescriptor().getFullMethodName())) {
             ReplicaInfo info = replica.get();
-            // Who has a state may be between two leaders just now: the call waits for the next one, as at any other
-            // member.
+            // A member that has state may be in the middle of an election. The call then waits for the new leader, as
+            // it does on any other member.
             open = info.ready() || info.appliedIndex() >= 0;
             if (!open && !tellsOfTheMembers(call.getMethodDescriptor(), info)) {
                 throw new StoreException(ErrorCode.NOT_READY, waitsFor(info));
@@ -51,17 +54,17 @@ public final class Admission implements ServerInterceptor {
         return ALWAYS.contains(method) || method.startsWith(ALWAYS_PREFIX);
     }
 
-    /** One that waits for the others knows who they are. */
+    /** A founding member that is waiting for its peers already knows the member list. */
     private static boolean tellsOfTheMembers(MethodDescriptor<?, ?> method, ReplicaInfo info) {
         return method.getFullMethodName().equals("store.v1.Cluster/Members") && !info.waitsToJoin();
     }
 
-    /** What a node without any state waits for. */
+    /** Describes what a node without state is waiting for. */
     static String waitsFor(ReplicaInfo info) {
         if (info.waitsToJoin()) {
-            return "node \"" + info.name() + "\" waits to be added to a cluster: " + info.joinCommand();
+            return "node \"" + info.name() + "\" is waiting to be added to a cluster: " + info.joinCommand();
         }
         return "member \"" + info.name() + "\" has no state yet: "
-                + (info.leader() == null ? "no leader is known" : "it is being sent by \"" + info.leader() + "\"");
+                + (info.leader() == null ? "no leader is known" : "it is receiving the state from \"" + info.leader() + "\"");
     }
 }

@@ -12,21 +12,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The memory of large answers, counted in bytes over all calls. An answer holds its bytes from the moment it is written
- * until the caller has taken it. While the share is used up, further ones wait, in order; they are not even read until
- * there is room.
+ * The memory budget for large responses, in bytes, shared by all calls. A response counts from the moment it is written
+ * until the client has read it. While the budget is used up, further responses wait in FIFO order, and their data is
+ * not even read from storage.
  *
- * <p>One answer may go past the share, so that the largest one is possible whatever the share is.
+ * <p>One response may exceed the budget, so that the largest possible response can be sent however small the budget is.
  */
 public final class AnswerMemory {
-    /** Smaller answers are not counted: that would cost more than they do. */
+    /** Smaller responses are not counted, because the accounting would cost more than they do. */
     static final int COUNTED_BYTES = 64 << 10;
 
-    /** Whoever takes longer over an answer while others wait for its memory is cut off. */
+    /** A client that takes longer to read a response, while other calls wait for the memory, is disconnected. */
     static final Duration TAKEN_WITHIN = Duration.ofMinutes(1);
 
     private static final CompletableFuture<Void> NOW = CompletableFuture.completedFuture(null);
-    /** All nodes of a process share its memory. */
+    /** All nodes in a process share one budget. */
     private static final AnswerMemory OF_PROCESS = new AnswerMemory(
             Math.min(Runtime.getRuntime().maxMemory() / 8, PlatformDependent.estimateMaxDirectMemory() / 4),
             System::nanoTime);
@@ -39,7 +39,7 @@ public final class AnswerMemory {
     private volatile long parkedBytes;
     private boolean serving;
 
-    /** An answer that is being written, and how to end the connection that does not take it. */
+    /** A reservation for a response that is being written, with an action that closes its connection. */
     public static final class Held {
         private final int bytes;
         private final long since;
@@ -57,50 +57,51 @@ public final class AnswerMemory {
         this.nanoClock = nanoClock;
     }
 
-    /** The memory of this process: an eighth of the heap, or a quarter of what the sockets have, if that is less. */
+    /** The budget of this process: the smaller of an eighth of the heap and a quarter of direct memory. */
     public static AnswerMemory ofProcess() {
         return OF_PROCESS;
     }
 
-    /** Bytes that may be held. */
+    /** The size of the budget. */
     public long maxBytes() {
         return maxBytes;
     }
 
-    /** Bytes of answers that were written and not taken yet. */
+    /** The size of the responses that have been written but not yet read by clients. */
     public long heldBytes() {
         return heldBytes;
     }
 
-    /** Whether another answer may be written now. */
+    /** Whether another response may be written now. */
     public boolean hasRoom() {
         return heldBytes < maxBytes;
     }
 
-    /** Completes when there is room, in the order of asking; fails with {@code OVERLOADED} after the patience. */
+    /** Completes when there is room, in FIFO order. Fails with {@code OVERLOADED} after the timeout. */
     public CompletableFuture<Void> room(Duration patience) {
         if (hasRoom()) {
             return NOW;
         }
         CompletableFuture<Void> place = new CompletableFuture<>();
         synchronized (this) {
-            // Most have the same patience, so those who gave up stand in front.
+            // Most waiters have the same timeout, so those that have timed out are at the head of the queue.
             while (!waiting.isEmpty() && waiting.element().isDone()) {
                 waiting.remove();
             }
             waiting.add(place);
         }
         cutOffWhoTakesTooLong();
-        // It may have come meanwhile.
+        // Memory may have been released in the meantime.
         serve();
         return place.orTimeout(Math.max(1, patience.toNanos()), TimeUnit.NANOSECONDS)
                 .exceptionallyCompose(late -> CompletableFuture.failedFuture(full()));
     }
 
     /**
-     * Takes account of an answer that is written now.
+     * Reserves memory for a response that is about to be written.
      *
-     * @param cutOff ends the connection of the caller; is run if others wait and it has not taken the answer for long
+     * @param cutOff closes the client's connection; runs if other calls are waiting and the client has not read the
+     *     response for a long time
      */
     public Held hold(int bytes, Runnable cutOff) {
         Held answer = new Held(bytes, nanoClock.getAsLong(), cutOff);
@@ -111,7 +112,7 @@ public final class AnswerMemory {
         return answer;
     }
 
-    /** The answer was taken, or nobody wants it any more. */
+    /** Releases a reservation, because the client has read the response or cancelled the call. */
     public void release(Held answer) {
         synchronized (this) {
             if (!held.remove(answer)) {
@@ -122,7 +123,7 @@ public final class AnswerMemory {
         serve();
     }
 
-    /** Takes account of an answer that is there already and waits for room; false if too many do. */
+    /** Counts a response that is already built and is waiting for room. Returns false if too many bytes are waiting. */
     synchronized boolean park(int bytes) {
         if (parkedBytes >= maxBytes / 2) {
             return false;
@@ -135,12 +136,12 @@ public final class AnswerMemory {
         parkedBytes -= bytes;
     }
 
-    /** Whether so much waits that streams should not make more. */
+    /** Whether so many bytes are waiting that streams should stop producing responses. */
     boolean isCrowded() {
         return parkedBytes >= maxBytes / 4;
     }
 
-    /** Whether anybody waits for room. */
+    /** Whether any call is waiting for room. */
     public synchronized boolean isWaitedFor() {
         return waiting.stream().anyMatch(place -> !place.isDone());
     }
@@ -148,11 +149,11 @@ public final class AnswerMemory {
     StoreException full() {
         return new StoreException(
                 ErrorCode.OVERLOADED,
-                "answers under way: " + heldBytes + " bytes (expected: less than " + maxBytes
-                        + "; ask again when others have read theirs, or for less at a time)");
+                "responses in flight: " + heldBytes + " bytes (expected: less than " + maxBytes
+                        + "; retry when other clients have read their responses, or request less data at a time)");
     }
 
-    /** Lets those go on that wait, one after the other. What they do may come back here: then the first one goes on. */
+    /** Resumes the waiters one at a time. A waiter may re-enter this method; the outer call then continues the loop. */
     private void serve() {
         synchronized (this) {
             if (serving) {

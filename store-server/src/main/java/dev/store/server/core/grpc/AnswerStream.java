@@ -11,10 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A call that is answered in parts. Everything happens in one serial task, the pump: it writes as long as the connection takes
- * more, so what is written from needs no locks and never blocks.
+ * Base class of a streaming gRPC response with backpressure. All work runs in one serial task, called the pump. The
+ * pump writes only while the transport is ready, so the stream's state needs no locks and writing never blocks.
  *
- * @param <A> answers
+ * @param <A> the response type
  */
 public abstract class AnswerStream<A> {
     private static final Logger LOG = LoggerFactory.getLogger(AnswerStream.class);
@@ -31,29 +31,29 @@ public abstract class AnswerStream<A> {
         this.pump = new SerialTask(executor, this::run);
     }
 
-    /** Listens to the connection; to be called while the call is being opened. */
+    /** Registers the ready and cancel handlers. Must be called while the call is being opened. */
     public void listen() {
         call.setOnReadyHandler(this::wake);
         call.setOnCancelHandler(this::cancel);
     }
 
-    /** Completes when the stream holds nothing any more. */
+    /** Completes when the stream is closed and has released its resources. */
     public final CompletableFuture<Void> ended() {
         return ended;
     }
 
-    /** Has the pump look at what there is to do; returns at once. */
+    /** Schedules a run of the pump, and returns immediately. */
     public final void wake() {
         pump.schedule();
     }
 
-    /** Ends the stream, which nobody listens to any more. */
+    /** Closes the stream because the client has cancelled it. */
     public final void cancel() {
         canceled = true;
         wake();
     }
 
-    /** Ends the stream with an error. */
+    /** Closes the stream with an error. */
     public final void fail(Throwable cause) {
         failure = cause;
         wake();
@@ -79,44 +79,47 @@ public abstract class AnswerStream<A> {
         }
     }
 
-    /** Writes what there is to write, in the pump. What it throws ends the stream. */
+    /** Writes the pending responses. Runs in the pump. An exception closes the stream. */
     protected abstract void work() throws IOException;
 
-    /** Gives up what the stream holds; called once, in the pump. */
+    /** Releases the stream's resources. Called once, in the pump. */
     protected abstract void release();
 
-    /** Whether nothing of the stream is under way elsewhere; else it ends when that is done, although its caller has gone. */
+    /**
+     * Whether a cancelled stream may close now. Return false while it has work in flight elsewhere; the stream then
+     * closes when that work is done.
+     */
     protected boolean mayBeLeft() {
         return true;
     }
 
-    /** A failure as the client is told it. */
+    /** Converts a failure to the error that the client receives. */
     protected StatusRuntimeException toGrpc(Throwable cause) {
         return GrpcErrors.toGrpc(cause);
     }
 
-    /** Whether the connection takes more, and the stream has more to say. */
+    /** Whether the stream is still open and the transport is ready for another response. */
     protected final boolean isWritable() {
         return !canceled && failure == null && !ended.isDone() && call.isReady();
     }
 
-    /** Whether the caller has gone. */
+    /** Whether the client has cancelled the call. */
     protected final boolean isCanceled() {
         return canceled;
     }
 
-    /** The connection. */
+    /** The underlying gRPC call. */
     protected final ServerCallStreamObserver<A> call() {
         return call;
     }
 
-    /** Everything is said: ends the stream, in the pump. */
+    /** Closes the stream normally. Call it in the pump. */
     protected final void complete() {
         end();
         call.onCompleted();
     }
 
-    /** The same with one more answer, for which nothing that the stream holds is needed. */
+    /** Like {@link #complete()}, but sends a last response, which must not depend on the stream's resources. */
     protected final void complete(A last) {
         end();
         call.onNext(last);
@@ -127,15 +130,15 @@ public abstract class AnswerStream<A> {
         endWith(toGrpc(cause));
     }
 
-    /** Ends the stream, in the pump, with an error that is as the client is told it. */
+    /** Closes the stream and sends the error to the client unchanged. Call it in the pump. */
     protected final void endWith(StatusRuntimeException error) {
         end();
         if (!canceled) {
             try {
                 call.onError(error);
             } catch (IllegalStateException e) {
-                // The call had ended already, which may be what has gone wrong.
-                LOG.debug("the caller could not be told: {}", e.toString());
+                // The call was already closed, which may be the cause of the failure.
+                LOG.debug("could not send the error to the client: {}", e.toString());
             }
         }
     }

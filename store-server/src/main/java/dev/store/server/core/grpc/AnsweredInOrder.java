@@ -10,15 +10,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * One stream whose messages are answered in the order in which they came. A fixed number of them is under way at a time, so
- * that those of one client share entries of the log and proofs of leadership; the next is taken from the connection when
- * an answer has been written, and answers wait for a client that does not read, which bounds what a stream can hold. It
- * ends with the first failure, after the answers before it.
+ * A pipelined bidirectional stream that sends one response per request, in request order.
+ *
+ * <p>A fixed number of requests is in flight at a time, so that requests of one client can share log entries and
+ * leadership confirmations. The next request is read from the connection only after a response has been written, and
+ * responses wait while the client is not reading. This bounds the memory of a stream. The first failure closes the
+ * stream, after the earlier responses have been sent.
  */
 public final class AnsweredInOrder<Q, A> extends RequestStream<Q, A> {
     private final Function<Q, CompletableFuture<A>> work;
 
-    /** Only touched by the pump. */
+    /** Accessed only by the pump. */
     private final Deque<CompletableFuture<A>> underWay = new ArrayDeque<>();
 
     private AnsweredInOrder(
@@ -28,16 +30,17 @@ public final class AnsweredInOrder<Q, A> extends RequestStream<Q, A> {
     }
 
     /**
-     * Takes the first messages.
+     * Starts the stream and reads its first requests.
      *
-     * @param call a call of a server
-     * @param atOnce how many messages may be under way
-     * @param work answers one message; what it throws ends the call
+     * @param call a server call
+     * @param atOnce the maximum number of requests in flight
+     * @param work handles one request; an exception closes the call
      */
     public static <Q, A> AnsweredInOrder<Q, A> start(
             StreamObserver<A> call, int atOnce, Function<Q, CompletableFuture<A>> work) {
         ServerCallStreamObserver<A> serverCall = (ServerCallStreamObserver<A>) call;
-        // The pump runs where a message or an answer arrives: it never waits, and a thread of its own would cost more.
+        // The pump runs on the thread where a request or a response arrives. It never blocks, and a dedicated thread
+        // would cost more.
         AnsweredInOrder<Q, A> stream = new AnsweredInOrder<>(
                 serverCall,
                 work,
@@ -67,7 +70,7 @@ public final class AnsweredInOrder<Q, A> extends RequestStream<Q, A> {
         try {
             return work.apply(request);
         } catch (RuntimeException e) {
-            // Told in its turn, like any other failure.
+            // Reported in request order, like any other failure.
             return CompletableFuture.failedFuture(e);
         }
     }

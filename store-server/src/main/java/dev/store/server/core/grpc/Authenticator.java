@@ -11,7 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Finds the identity behind a token or a client certificate. Thread-safe. */
+/** Authenticates a token or a client certificate, and returns the caller's identity. Thread-safe. */
 final class Authenticator {
     private final Supplier<AccessTable> table;
     private final LongSupplier clockMs;
@@ -41,8 +41,8 @@ final class Authenticator {
         throw new StoreException(
                 ErrorCode.UNAUTHENTICATED,
                 known == null
-                        ? "the token is not known (expected: one that was not revoked; log in again)"
-                        : "the token has expired (expected: a valid one; log in again)");
+                        ? "the token is unknown (expected: a token that has not been revoked; log in again)"
+                        : "the token has expired (expected: a valid token; log in again)");
     }
 
     /**
@@ -56,7 +56,7 @@ final class Authenticator {
                     ErrorCode.UNAUTHENTICATED,
                     "the client certificate " + certificate.description() + " expired at "
                             + Instant.ofEpochMilli(certificate.expiresAtMs())
-                            + " (expected: a new connection with a renewed one)");
+                            + " (expected: a new connection with a renewed certificate)");
         }
         return identity;
     }

@@ -7,10 +7,11 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 
 /**
- * Marks the handler of a method that is authorized by a {@link Rule} or was declared public. The client port accepts no others.
+ * Marks the handler of a method that is authorized by a {@link Rule} or was declared public. The client port accepts no
+ * other handlers.
  *
- * @param <Q> requests
- * @param <A> responses
+ * @param <Q> the request type
+ * @param <A> the response type
  */
 record AuthorizedHandler<Q, A>(ServerCallHandler<Q, A> handler) implements ServerCallHandler<Q, A> {
     @Override

@@ -10,11 +10,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Reads whose answers may be large. Each begins once there is room for an answer in the {@link AnswerMemory}, so that nothing
- * is read only to wait, and fails with {@code OVERLOADED} if there is none for long.
+ * Runs reads that may produce large responses. A read starts only when the {@link AnswerMemory} has room, so that data
+ * is not loaded only to wait in memory. It fails with {@code OVERLOADED} if there is no room within a timeout.
  */
 public final class BulkReads {
-    /** Longest wait for room; a caller with less time waits no longer than that. */
+    /** The maximum wait for room. A shorter call deadline takes precedence. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private final Reads reads;
@@ -38,7 +38,7 @@ public final class BulkReads {
             Runnable evaluation = () -> {
                 if (call.isCancelled()) {
                     throw io.grpc.Status.CANCELLED
-                            .withDescription("the caller ended the call")
+                            .withDescription("the client cancelled the call")
                             .asRuntimeException();
                 }
                 answer.complete(read.apply(view));
@@ -51,7 +51,7 @@ public final class BulkReads {
     private void evaluate(Runnable evaluation, long endNanos, CompletableFuture<?> answer) {
         var unused = reads.pool()
                 .submit(() -> {
-                    // Looked at here, as the reads that ran before may have filled it.
+                    // Checked on the pool thread, because reads ahead of this one may have used up the budget.
                     boolean room = answers.hasRoom();
                     if (room) {
                         evaluation.run();

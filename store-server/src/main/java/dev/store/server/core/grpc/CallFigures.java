@@ -8,8 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * How many calls of each method have ended, how, and how long they took. It is kept by hand, as each call pays for it; nothing of
- * Prometheus is loaded before somebody asks.
+ * Per-method gRPC metrics: completed calls by status code, and a latency histogram. The counters are hand-written
+ * because they are on the path of every call, and so that no Prometheus class is loaded before the first scrape.
  */
 public final class CallFigures {
     private static final int CODES = Status.Code.values().length;
@@ -18,7 +18,7 @@ public final class CallFigures {
 
     CallFigures() {}
 
-    /** Those of a method. */
+    /** Returns the metrics of a method. */
     OfMethod of(MethodDescriptor<?, ?> method) {
         OfMethod known = methods.get(method.getFullMethodName());
         return known != null
@@ -26,14 +26,14 @@ public final class CallFigures {
                 : methods.computeIfAbsent(method.getFullMethodName(), name -> new OfMethod(method));
     }
 
-    /** Those of all methods that were called. */
+    /** The metrics of all methods that have been called. */
     public Collection<OfMethod> all() {
         return methods.values();
     }
 
-    /** The calls of one method. */
+    /** The metrics of one method. */
     public static final class OfMethod {
-        /** Upper ends of the ranges by which calls are counted, without the last one, which has none. */
+        /** The upper bounds of the histogram buckets, without the last bucket, which is unbounded. */
         private static final long[] ENDS_MICROS = {
             100,
             250,
@@ -74,7 +74,7 @@ public final class CallFigures {
             return adders;
         }
 
-        /** A call has ended. */
+        /** Records a completed call. */
         void ended(Status.Code code, long nanos) {
             ended[code.value()].increment();
             if (!stream) {
@@ -88,32 +88,34 @@ public final class CallFigures {
             }
         }
 
-        /** Full name of the service. */
+        /** The full name of the service. */
         public String service() {
             return service;
         }
 
-        /** Name within the service. */
+        /** The method name, without the service. */
         public String method() {
             return method;
         }
 
-        /** Whether calls last as long as their callers want, so that it says nothing how long. */
+        /**
+         * Whether this is a streaming method. The client decides how long a stream lasts, so no latency is recorded.
+         */
         public boolean isStream() {
             return stream;
         }
 
-        /** How many calls ended so. */
+        /** The number of calls that completed with this status code. */
         public long ended(Status.Code code) {
             return ended[code.value()].sum();
         }
 
-        /** Seconds that all calls took together. */
+        /** The total duration of all calls, in seconds. */
         public double seconds() {
             return micros.sum() / 1e6;
         }
 
-        /** Upper ends, in seconds, of the ranges by which calls are counted; the last one has none. */
+        /** The upper bounds of the histogram buckets, in seconds. The last is infinite. */
         public static double[] ranges() {
             double[] seconds = new double[ENDS_MICROS.length + 1];
             for (int i = 0; i < ENDS_MICROS.length; i++) {
@@ -123,7 +125,7 @@ public final class CallFigures {
             return seconds;
         }
 
-        /** How many calls lasted as long as each of {@link #ranges}. */
+        /** The number of calls in each bucket of {@link #ranges}. */
         public long[] lasted() {
             long[] counts = new long[took.length];
             for (int i = 0; i < counts.length; i++) {

@@ -6,23 +6,24 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How long the present call may take so that its caller still hears what was wrong. An answer that comes after the deadline
- * is none: the caller would not know whether a change took effect, where the truth is that there was no leader to ask.
+ * The time budget of the current call: its deadline minus a margin for sending the response. An error that arrives
+ * after the deadline is useless. The client would have to treat the outcome of a write as unknown, when in fact there
+ * was no leader and nothing was written.
  */
 public final class CallTime {
     private static final Duration FOREVER = Duration.ofDays(1);
 
-    /** Longest time that is set aside for the way back. */
+    /** The largest margin that is reserved for sending the response. */
     private static final long MOST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private CallTime() {}
 
-    /** The time left; very long for a call without a deadline. */
+    /** The remaining time, or a very long time if the call has no deadline. */
     public static Duration left() {
         return left(FOREVER);
     }
 
-    /** The time left, or another one for a call without a deadline. */
+    /** The remaining time, or the given default if the call has no deadline. */
     public static Duration left(Duration otherwise) {
         Deadline deadline = Context.current().getDeadline();
         return deadline == null ? otherwise : answerable(deadline.timeRemaining(TimeUnit.NANOSECONDS));

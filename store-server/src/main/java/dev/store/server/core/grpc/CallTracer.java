@@ -6,23 +6,23 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
-/** Notes how long calls take, and of what they are a part. */
+/** Creates tracing spans for gRPC calls. */
 public interface CallTracer {
     /**
-     * A call begins.
+     * Starts the span of a call.
      *
-     * @param headers may say of what it is a part
-     * @return its span; null if it is not traced
+     * @param headers the request headers, which may name a parent span
+     * @return the span, or null if the call is not traced
      */
     @Nullable
     Timed begin(MethodDescriptor<?, ?> method, Metadata headers);
 
     /** The span of one call. */
     interface Timed {
-        /** What is done for the call is a part of this. */
+        /** The parent context for the work that is done for the call. */
         TraceContext context();
 
-        /** The call has ended; only the first time counts. */
+        /** Finishes the span. Only the first invocation has an effect. */
         void ended(Status.Code code);
     }
 }

@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the caller of an open call could do when it was looked at last. As long as rights are as they were then, each further look
- * is one comparison.
+ * Re-authorizes an open call when permissions change. It remembers the caller's permissions at the last check, so while
+ * the access table is unchanged, a check is a single comparison.
  */
 final class CallerStanding {
     private final Gate gate;
@@ -24,7 +24,7 @@ final class CallerStanding {
             return new Seen(table, Gate.granted(table, caller).grants());
         }
 
-        /** Whether all that was allowed then is allowed still. */
+        /** Whether everything that was allowed then is still allowed. */
         boolean isWithin(Seen later) {
             boolean limited = table.mode() == AccessMode.ACCESS_MODE_ENFORCE;
             return limited && later.grants.containsAll(grants);
@@ -42,14 +42,15 @@ final class CallerStanding {
         if (!gate.isValid(proven)) {
             throw new StoreException(
                     ErrorCode.UNAUTHENTICATED,
-                    "the token was revoked or has expired (expected: a valid one; log in again)");
+                    "the token was revoked or has expired (expected: a valid token; log in again)");
         }
     }
 
     /**
-     * Fails if the caller may not be shown any more what it asked for.
+     * Fails if the caller may no longer receive the data that it requested.
      *
-     * @param request holds its only request against its rights; null if there are many, some of which may still be allowed
+     * @param request checks the call's single request against the caller's permissions; null for a stream of requests,
+     *     some of which may still be allowed
      */
     void demandAgain(AccessTable table, @Nullable Runnable request) {
         demandProof();
@@ -62,7 +63,7 @@ final class CallerStanding {
             request.run();
         } else if (table.mode() == AccessMode.ACCESS_MODE_ENFORCE && !before.isWithin(now)) {
             throw new StoreException(
-                    ErrorCode.NOT_READY, "the rights of the caller have changed (expected: the stream opened again)");
+                    ErrorCode.NOT_READY, "the caller's permissions have changed (expected: a new stream; open it again)");
         }
         seen = now;
     }

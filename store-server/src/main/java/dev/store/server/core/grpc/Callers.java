@@ -21,17 +21,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells who makes the calls of one method: the connection says who and from where, the request says about what.
+ * Builds the {@link Caller} for calls of one method. The connection and headers supply the identity and address, and
+ * the request supplies the namespace and operation id.
  *
- * @param via interface that the method belongs to
- * @param namespace field of the requests that names a namespace; null if they have none
- * @param operation field of the requests that names an operation; null if they have none
+ * @param via the interface that the method belongs to
+ * @param namespace the request field that names a namespace; null if there is none
+ * @param operation the request field that holds an operation id; null if there is none
  */
 record Callers(
         String via,
         @Nullable FieldDescriptor namespace,
         @Nullable FieldDescriptor operation) {
-    /** Where somebody calls from for whom a part of this process calls; believed of nobody else. */
+    /** The address of the client on whose behalf a protocol adapter calls. It is trusted only within this process. */
     static final Metadata.Key<String> FOR = Metadata.Key.of("store-for", Metadata.ASCII_STRING_MARSHALLER);
 
     /** The interface of the protocol adapter that makes a call. Like {@link #FOR}, it is trusted only within this process. */
@@ -48,7 +49,7 @@ record Callers(
         return new Callers(via, request.findFieldByName("namespace"), request.findFieldByName("operation"));
     }
 
-    /** The authorizer of a call. A transport that has none serves nobody. */
+    /** Returns the authorizer of a call. If the transport has none, the call is denied. */
     static Gate gate(ServerCall<?, ?> call) {
         Gate gate = call.getAttributes().get(GATE);
         if (gate == null) {
@@ -60,13 +61,13 @@ record Callers(
     }
 
     /**
-     * Who makes a call.
+     * An authenticated caller.
      *
-     * @param expiresAtMs when that is no longer proved, see {@link Identity}
+     * @param expiresAtMs when the credential expires, see {@link Identity}
      */
     record Proven(Caller caller, long expiresAtMs) {}
 
-    /** Who makes a call, before any request; fails if it proves itself with what is not valid. */
+    /** Authenticates the caller before any request is read. Fails if the credential is not valid. */
     Proven of(Gate gate, ServerCall<?, ?> call, Metadata headers) {
         Caller caller = unknown(call, headers);
         Identity identity = gate.identify(
@@ -77,7 +78,7 @@ record Callers(
         return new Proven(identity.of(caller), identity.expiresAtMs());
     }
 
-    /** Whom the caller's certificate vouches for; null without one. */
+    /** The caller's encoded {@link ClientCertificate}; null if there is none. */
     private static @Nullable String certificate(ServerCall<?, ?> call, Metadata headers) {
         Attributes transport = call.getAttributes();
         return transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InProcessSocketAddress
@@ -85,7 +86,7 @@ record Callers(
                 : transport.get(CertificateName.KEY);
     }
 
-    /** Whoever makes a call without having proved who it is. */
+    /** The caller before authentication. */
     Caller unknown(ServerCall<?, ?> call, Metadata headers) {
         Attributes transport = call.getAttributes();
         Caller caller = Caller.anonymous(address(call, headers), via).tracedBy(TracingInterceptor.span(transport));
@@ -97,7 +98,7 @@ record Callers(
                 Objects.requireNonNullElse(headers.get(ROUTE), ""));
     }
 
-    /** The same for a call that is made to prove who it is. */
+    /** The anonymous caller of a login call, whose credential is ignored. */
     Proven unproven(ServerCall<?, ?> call, Metadata headers) {
         return new Proven(unknown(call, headers), 0);
     }
@@ -112,7 +113,7 @@ record Callers(
         return known == null ? literal(remote) : withoutZone(known);
     }
 
-    /** The caller of a request; fails if it names no valid namespace. */
+    /** The caller of one request. Fails if the request names an invalid namespace. */
     Caller of(Caller connected, Message request) {
         Caller caller = namespace == null ? connected : connected.in((String) request.getField(namespace));
         return operation == null || !request.hasField(operation)
@@ -141,7 +142,7 @@ record Callers(
         return null;
     }
 
-    /** The IP address of a connection's far end; empty if it has none. */
+    /** The IP address of the remote end of a connection; empty if it has none. */
     private static String literal(@Nullable SocketAddress remote) {
         if (remote instanceof InetSocketAddress inet && inet.getAddress() != null) {
             return withoutZone(inet.getAddress().getHostAddress());
@@ -149,13 +150,13 @@ record Callers(
         return "";
     }
 
-    /** The zone of an address names a network card of this machine. */
+    /** Strips the zone of an IPv6 address, which only names a network interface of this machine. */
     private static String withoutZone(String literal) {
         int zone = literal.indexOf('%');
         return zone < 0 ? literal : literal.substring(0, zone);
     }
 
-    /** Notes for all calls of a connection where it comes from, and which gate they pass. */
+    /** Attaches the client's address and the authorizer to a connection, for all its calls. */
     static final class Addresses extends ServerTransportFilter {
         private final Gate gate;
 

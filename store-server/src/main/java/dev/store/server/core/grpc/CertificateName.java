@@ -24,7 +24,7 @@ public final class CertificateName extends ServerTransportFilter {
     /** The encoded {@link ClientCertificate} of a connection, if the client presented one. */
     public static final Attributes.Key<String> KEY = Attributes.Key.create("store-certificate");
 
-    /** The same for an in-process call of a protocol adapter. Ignored on calls from the network. */
+    /** Carries the same value on an in-process call of a protocol adapter. Ignored on calls from the network. */
     public static final Metadata.Key<String> HEADER =
             Metadata.Key.of("store-certificate-bin", new Metadata.BinaryMarshaller<String>() {
                 @Override
@@ -115,7 +115,7 @@ public final class CertificateName extends ServerTransportFilter {
     private static @Nullable String commonName(X509Certificate certificate) {
         try {
             List<Rdn> parts = new LdapName(certificate.getSubjectX500Principal().getName()).getRdns();
-            // The most special part is the last one.
+            // The most specific RDN is the last one.
             for (int i = parts.size() - 1; i >= 0; i--) {
                 if (parts.get(i).getType().equalsIgnoreCase("CN")
                         && parts.get(i).getValue() instanceof String name) {

@@ -3,10 +3,11 @@ package dev.store.server.core.grpc;
 import java.util.List;
 
 /**
- * What a verified client certificate says about the caller. No field contains a control character.
+ * The identity information in a verified client certificate. No field contains a control character.
  *
  * @param description names the certificate in error messages
- * @param userNames the users that it may stand for, in order of precedence; empty unless a CA of {@code tls.authorities} signed it
+ * @param userNames the users that it may stand for, in order of precedence; empty unless a CA of
+ *     {@code tls.authorities} signed it
  * @param spiffeId its SPIFFE ID; empty if it is not an X.509 SVID
  * @param providers the identity providers whose CAs signed it
  * @param expiresAtMs when it expires, in ms since 1970
@@ -14,7 +15,7 @@ import java.util.List;
 public record ClientCertificate(
         String description, List<String> userNames, String spiffeId, List<String> providers, long expiresAtMs) {
 
-    /** The form in which it travels with a connection and with an in-process call. */
+    /** Encodes it as a string, for a connection attribute or the header of an in-process call. */
     String encode() {
         return String.join(
                 "\n",

@@ -11,12 +11,12 @@ import io.grpc.ServerTransportFilter;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Counts the connections that clients make calls on, and refuses the calls of those past the limit. A filter cannot refuse
- * the connection itself, and a caller that is told why learns more than one that is cut off. Members make no such calls, so
- * they never take the place of a client.
+ * Limits the number of client connections, and rejects calls on connections over the limit. A transport filter cannot
+ * reject the connection itself, and an error tells the client more than a closed socket would. Peer calls do not pass
+ * this interceptor, so members never use a client's slot.
  *
- * <p>A connection that came when there was no room gets the first that there is: clients keep theirs, and would be refused
- * for ever.
+ * <p>A connection that was opened over the limit takes a slot as soon as one is free. Clients keep their connections
+ * open, and would otherwise be rejected forever.
  */
 final class ConnectionLimit extends ServerTransportFilter implements ServerInterceptor {
     private static final Attributes.Key<Place> PLACE = Attributes.Key.create("store-connection-place");
@@ -24,7 +24,7 @@ final class ConnectionLimit extends ServerTransportFilter implements ServerInter
     private final int max;
     private final AtomicInteger taken = new AtomicInteger();
 
-    /** Whether a connection is among those that are served. */
+    /** Tracks whether a connection holds a slot. */
     private final class Place {
         private boolean admitted;
         private boolean gone;
@@ -59,7 +59,7 @@ final class ConnectionLimit extends ServerTransportFilter implements ServerInter
 
     @Override
     public void transportTerminated(Attributes attributes) {
-        // Null where the connection broke before it was ready, and so was never counted.
+        // Null if the connection broke before it was ready, in which case it was never counted.
         Place place = attributes == null ? null : attributes.get(PLACE);
         if (place != null) {
             place.leave();

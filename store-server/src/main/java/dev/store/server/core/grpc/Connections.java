@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The connections of a port by the addresses they come from: gRPC can end a call, but not make a caller read. */
+/**
+ * The open connections of a port, by remote address. gRPC can close a call, but only closing the connection frees the
+ * buffers of a client that does not read.
+ */
 final class Connections {
     private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
 
@@ -24,38 +27,38 @@ final class Connections {
     private @Nullable HttpHandover http;
     private @Nullable NodeTls tls;
 
-    /** Has connections that speak HTTP/1 served. */
+    /** Enables HTTP/1 on this port. */
     void passHttp(HttpHandover handover) {
         http = handover;
     }
 
-    /** Has connections that speak TLS served. */
+    /** Enables TLS on this port. */
     void passTls(NodeTls certificates) {
         tls = certificates;
     }
 
-    /** A port that notes who connects. */
+    /** Creates a listening channel that registers each accepted connection here. */
     ServerChannel listener() {
         return new Listener();
     }
 
-    /** Ends the connection of a caller who does not read. */
+    /** Closes the connection of a client that does not read its responses. */
     void cutOff(SocketAddress caller) {
         Channel connection = open.remove(caller);
         if (connection != null) {
-            LOG.warn("connection ended, as large answers were not read: from={}", caller);
-            // Past gRPC's handlers, which would first wait for the calls to end.
+            LOG.warn("closed a connection whose client did not read large responses: from={}", caller);
+            // Bypass gRPC's handlers, which would first wait for the calls to finish.
             ChannelHandlerContext first = connection.pipeline().firstContext();
             var unused = first == null ? connection.close() : first.close();
         }
     }
 
-    /** The connection of a transport; null if it has ended. */
+    /** The connection of a transport; null if it is closed. */
     @Nullable
     Channel of(Attributes transport) {
         SocketAddress caller = transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
         Channel connection = caller == null ? null : open.get(caller);
-        // One caller may reach two addresses of this machine from the same port.
+        // A client may connect to two addresses of this machine from the same source port.
         return connection != null
                         && Objects.equals(connection.localAddress(), transport.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR))
                 ? connection

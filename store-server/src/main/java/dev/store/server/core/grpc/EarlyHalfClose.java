@@ -10,10 +10,11 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Holds back the end of a connection's input until its protocol is known. It must be the first handler of the pipeline.
+ * Delays a TCP half-close until the connection's protocol is known. It must be the first handler of the pipeline.
  *
- * <p>An HTTP/1 client may send its request and close its sending side at once. The end of input can then arrive while the TLS
- * handshake or the hand-over to the HTTP server is still in progress, and Netty would close the connection with the request unread.
+ * <p>An HTTP/1 client may send its request and close its sending side at once. The end of input can then arrive while
+ * the TLS handshake or the hand-over to the HTTP server is still in progress, and Netty would close the connection with
+ * the request unread.
  */
 public final class EarlyHalfClose extends ChannelInboundHandlerAdapter {
     /** A half-closed connection whose protocol is still unknown after this time is closed. */

@@ -12,24 +12,24 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands answers that were encoded before, once for all who receive them, to the transport without a copy of their own: the
- * transport drains them into its buffers.
+ * A gRPC marshaller for responses that were serialized once for all their recipients. The transport drains the bytes
+ * directly into its buffers, without an intermediate copy.
  */
 public final class EncodedMarshaller<T> implements MethodDescriptor.Marshaller<T> {
     private final ToIntFunction<T> size;
     private final Writer<T> writer;
 
-    /** Writes an answer. */
+    /** Writes a serialized response. */
     @FunctionalInterface
     public interface Writer<T> {
         void write(T answer, OutputStream target) throws IOException;
     }
 
     /**
-     * Makes a marshaller.
+     * Creates a marshaller.
      *
-     * @param size how many bytes an answer has
-     * @param writer writes exactly these
+     * @param size returns the size of a response in bytes
+     * @param writer writes exactly that many bytes
      */
     public EncodedMarshaller(ToIntFunction<T> size, Writer<T> writer) {
         this.size = size;
@@ -41,10 +41,10 @@ public final class EncodedMarshaller<T> implements MethodDescriptor.Marshaller<T
         return new EncodedStream(answer);
     }
 
-    /** Never called: a server does not read its own answers. */
+    /** Never called, because a server does not parse its own responses. */
     @Override
     public T parse(InputStream stream) {
-        throw new UnsupportedOperationException("a server only writes encoded answers");
+        throw new UnsupportedOperationException("a server only writes encoded responses");
     }
 
     private final class EncodedStream extends InputStream implements Drainable, KnownLength {

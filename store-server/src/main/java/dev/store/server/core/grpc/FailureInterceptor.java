@@ -16,7 +16,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Turns whatever a handler throws into a status, logs defects with their stack, and counts how calls end. */
+/**
+ * Converts any exception from a handler to a gRPC status, logs internal errors with their stack traces, and records
+ * call metrics.
+ */
 final class FailureInterceptor implements ServerInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(FailureInterceptor.class);
 
@@ -38,12 +41,15 @@ final class FailureInterceptor implements ServerInterceptor {
         }
     }
 
-    /** Closes at most once, whoever comes first. */
+    /** A call that is closed at most once. The first close wins. */
     private static final class GuardedCall<Q, A> extends ForwardingServerCall.SimpleForwardingServerCall<Q, A> {
         private final AtomicBoolean closed = new AtomicBoolean();
         private final CallFigures.OfMethod figures;
         private final long startedAt = System.nanoTime();
-        /** If the call ends and its caller goes at the same moment, it may count twice: better than a lock for each. */
+        /**
+         * A call that completes and is cancelled at the same moment may be counted twice. That is cheaper than a lock
+         * per call.
+         */
         private volatile boolean counted;
 
         GuardedCall(ServerCall<Q, A> call, CallFigures.OfMethod figures) {
@@ -51,7 +57,7 @@ final class FailureInterceptor implements ServerInterceptor {
             this.figures = figures;
         }
 
-        /** Whoever called has gone; what serves it may still end the call, or never does. */
+        /** Counts a cancellation by the client. The handler may or may not close the call afterwards. */
         void canceled() {
             if (!closed.get()) {
                 count(Status.Code.CANCELLED);
@@ -71,7 +77,7 @@ final class FailureInterceptor implements ServerInterceptor {
                 return;
             }
             count(status.getCode());
-            // UNKNOWN with no cause is what a protocol answers that has no code for the case.
+            // UNKNOWN without a cause is the regular response of a protocol that has no code for the error.
             boolean thrown = status.getCode() == Status.Code.UNKNOWN && status.getCause() != null;
             if (status.getCode() == Status.Code.INTERNAL || thrown) {
                 LOG.error(
@@ -89,7 +95,7 @@ final class FailureInterceptor implements ServerInterceptor {
                     failure.getCause() instanceof InvalidProtocolBufferException malformed
                             ? new StoreException(
                                     ErrorCode.INVALID_ARGUMENT,
-                                    "request: no protobuf message of this method (" + malformed.getMessage() + ")")
+                                    "request: not a valid protobuf message for this method (" + malformed.getMessage() + ")")
                             : failure);
             Metadata trailers = status.getTrailers();
             close(status.getStatus(), trailers == null ? new Metadata() : trailers);

@@ -11,11 +11,12 @@ import java.nio.channels.ClosedChannelException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells by the first bytes of a connection whether it is gRPC's. It stands before gRPC's handlers and leaves with HTTP/2's
- * preface ("PRI * HTTP/2.0"), so that calls pay nothing for it. HTTP/1, which begins with the name of a method, takes the
- * connection away from gRPC.
+ * Detects from the first bytes of a connection whether it speaks gRPC or HTTP/1. It sits before gRPC's handlers and
+ * removes itself on the HTTP/2 preface ("PRI * HTTP/2.0"), so it costs calls nothing. An HTTP/1 connection, which
+ * starts with a method name, is handed over to the HTTP server.
  *
- * <p>gRPC greets first, which must not reach whoever speaks HTTP/1: what it writes is held until the caller has spoken.
+ * <p>gRPC sends its settings frame first, and an HTTP/1 client must not receive it. Writes are therefore buffered until
+ * the client has sent its first bytes.
  */
 final class FirstBytes extends ChannelDuplexHandler {
     private static final String HTTP_2 = "PRI";
@@ -24,7 +25,9 @@ final class FirstBytes extends ChannelDuplexHandler {
     private @Nullable PendingWriteQueue greeting;
     private @Nullable ByteBuf seen;
 
-    /** @param http serves connections that speak HTTP/1; null to leave them to gRPC, which ends them */
+    /**
+     * @param http serves HTTP/1 connections; null to leave them to gRPC, which closes them
+     */
     FirstBytes(@Nullable HttpHandover http) {
         this.http = http;
     }
@@ -69,11 +72,11 @@ final class FirstBytes extends ChannelDuplexHandler {
 
     private void takeFromGrpc(ChannelHandlerContext context, ByteBuf bytes, HttpHandover handover) {
         context.channel().config().setAutoRead(false);
-        // As if it had been written: after a failure gRPC would close the connection, some seconds later too.
+        // Report the writes as successful. After a failed write gRPC would close the connection, even seconds later.
         for (ChannelPromise written = held().remove(); written != null; written = held().remove()) {
             written.trySuccess();
         }
-        // gRPC sees a connection that has ended, and stops its timers.
+        // gRPC sees a closed connection, and stops its timers.
         context.fireChannelInactive();
         ChannelPipeline pipeline = context.pipeline();
         while (pipeline.last() != this) {
@@ -90,7 +93,7 @@ final class FirstBytes extends ChannelDuplexHandler {
 
     @Override
     public void flush(ChannelHandlerContext context) {
-        // Comes with the greeting, once it may go.
+        // The flush happens when the buffered writes are released.
     }
 
     @Override

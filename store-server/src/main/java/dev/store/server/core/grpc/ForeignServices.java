@@ -4,15 +4,15 @@ import com.google.protobuf.Message;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 
-/** Has calls of services that others wrote, and that are not told who asks, pass the {@link Gate}. */
+/** Puts third-party gRPC services, whose methods take no caller argument, behind the {@link Gate}. */
 public final class ForeignServices {
     private ForeignServices() {}
 
     /**
-     * The same service for who may call it.
+     * Wraps a service so that its calls are authorized.
      *
      * @param via the interface that it belongs to, see {@link dev.store.raft.Caller}
-     * @param rule of all its methods
+     * @param rule the rule for all its methods
      */
     public static ServerServiceDefinition gated(ServerServiceDefinition service, String via, Rule<Message> rule) {
         ServerServiceDefinition.Builder gated = ServerServiceDefinition.builder(service.getServiceDescriptor());

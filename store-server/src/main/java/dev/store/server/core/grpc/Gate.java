@@ -30,14 +30,17 @@ import org.jspecify.annotations.Nullable;
  * and {@code enforce} run the same checks and differ only in {@link #deny}.
  */
 public final class Gate {
-    /** A member that lags may not know yet of a user or a right that another one has told of already. */
+    /**
+     * The timeout for catching up with the leader. A lagging member may not yet know a user or permission that another
+     * member has acknowledged.
+     */
     private static final Duration CATCH_UP = Duration.ofSeconds(1);
 
     /** Carries {@code Bearer TOKEN}. */
     public static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** Where etcd's clients put it. */
+    /** The header in which etcd clients send their token. */
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
     private static final String BEARER = "Bearer ";
@@ -62,31 +65,31 @@ public final class Gate {
         }
     }
 
-    /** Is told of calls that were refused, or would have been. */
+    /** A listener for calls that were denied, or would have been denied in {@code enforce} mode. */
     @FunctionalInterface
     public interface Observer {
         /**
-         * Somebody may not do something.
+         * Reports a denial.
          *
-         * @param enforced whether the call was refused
+         * @param enforced whether the call was rejected
          */
         void refused(Caller caller, String method, StoreException reason, boolean enforced);
     }
 
-    /** Writes down what was done. */
+    /** Records requests in the audit log. */
     public interface Recorder {
-        /** Whether anything is written of such requests. */
+        /** Whether requests of this category are recorded. */
         boolean wants(Rule.Noted noted);
 
         /**
-         * A request was served.
+         * Records a successful request.
          *
-         * @param revision that the answer names; 0 if it names none
+         * @param revision the revision in the response; 0 if it has none
          */
         void done(Caller caller, Rule.Noted noted, String method, Message request, long revision);
 
         /**
-         * A request failed for another reason than a missing permission.
+         * Records a request that failed for a reason other than a missing permission.
          *
          * @param definite false if the request may have taken effect nevertheless
          */
@@ -100,7 +103,7 @@ public final class Gate {
         this.authenticator = new Authenticator(access, clockMs);
     }
 
-    /** The gate of a member. */
+    /** Creates the authorizer of a member. */
     public static Gate of(Replica replica) {
         AccessTable nobody = AccessTable.empty();
         return new Gate(
@@ -108,7 +111,7 @@ public final class Gate {
                     try {
                         return replica.access();
                     } catch (StoreException e) {
-                        // A member that is just being added has nothing to show, and tells only of itself.
+                        // A member that is still joining has no data, and serves only its own status.
                         return nobody;
                     }
                 },
@@ -116,7 +119,7 @@ public final class Gate {
                 System::currentTimeMillis);
     }
 
-    /** A gate that stands open, where there is nobody to know. */
+    /** Creates an authorizer with access control off and no users. */
     public static Gate open() {
         AccessTable nobody = AccessTable.empty();
         return new Gate(() -> nobody, () -> CompletableFuture.completedFuture(null), System::currentTimeMillis);
@@ -127,22 +130,22 @@ public final class Gate {
         return new Callers.Addresses(this);
     }
 
-    /** Has tokens of others known. */
+    /** Registers a verifier for the credentials of identity providers. */
     public void add(Verifier verifier) {
         authenticator.add(verifier);
     }
 
-    /** Has somebody told of refusals. */
+    /** Registers a listener for denials. */
     public void add(Observer observer) {
         observers.add(observer);
     }
 
-    /** Has somebody write down what is done. */
+    /** Sets the audit recorder. */
     public void record(Recorder by) {
         recorder = by;
     }
 
-    /** Audits an administrative act of a member's job, which no client call records. */
+    /** Audits an administrative action of a background job, which no client call records. */
     public void recordAct(Caller job, String method, Message request, long revision) {
         Recorder by = recorder;
         if (by != null) {
@@ -150,14 +153,14 @@ public final class Gate {
         }
     }
 
-    /** Who writes down requests under a rule; null if nobody does. */
+    /** The audit recorder for requests under a rule; null if they are not recorded. */
     @Nullable
     Recorder recorder(Rule<?> rule) {
         Recorder by = recorder;
         return by != null && by.wants(rule.noted()) ? by : null;
     }
 
-    /** Users and rights as this member knows them. */
+    /** This member's current table of users and permissions. */
     public AccessTable table() {
         return access.get();
     }
@@ -197,7 +200,7 @@ public final class Gate {
         return new ReadFilter(this, caller, method);
     }
 
-    /** Why a caller lacks a permission; null if the caller has it, or if access control is off. */
+    /** The error for a missing permission; null if the caller has the permission, or if access control is off. */
     static @Nullable StoreException denial(AccessTable table, Caller caller, Demand demand) {
         if (table.mode() == AccessMode.ACCESS_MODE_OFF) {
             return null;
@@ -211,8 +214,8 @@ public final class Gate {
     }
 
     /**
-     * The last step of every failed check. In {@code enforce} mode it throws the denial, which is reported when it ends the call.
-     * In {@code observe} mode it reports the denial and returns.
+     * The last step of every failed check. In {@code enforce} mode it throws the denial, which is reported when it
+     * closes the call. In {@code observe} mode it reports the denial and returns.
      */
     void deny(AccessTable table, Caller caller, String method, StoreException denial) {
         if (table.mode() == AccessMode.ACCESS_MODE_ENFORCE) {
@@ -224,7 +227,7 @@ public final class Gate {
     }
 
     /**
-     * Counts and audits a denial. A denial that ends a gRPC call is reported automatically.
+     * Counts and audits a denial. A denial that closes a gRPC call is reported automatically.
      *
      * @param enforced false if the request was served because the mode is {@code observe}
      */
@@ -232,13 +235,16 @@ public final class Gate {
         observers.forEach(observer -> observer.refused(caller, method, reason, enforced));
     }
 
-    /** Completes when this member knows of all users and rights that anybody was told of before. */
+    /**
+     * Completes when this member has applied every change of users and permissions that was acknowledged before this
+     * call.
+     */
     CompletableFuture<?> catchUp() {
         return catchUp.get();
     }
 
     /**
-     * Who makes a call.
+     * Authenticates a call.
      *
      * @param certificate the encoded {@link ClientCertificate}; null without one
      * @param from the caller before authentication, for reporting an invalid credential in {@code observe} mode
@@ -259,12 +265,12 @@ public final class Gate {
         }
     }
 
-    /** Whether nobody is held against any right. */
+    /** Whether access control is off. */
     boolean isOpen() {
         return table().mode() == AccessMode.ACCESS_MODE_OFF;
     }
 
-    /** Whether what somebody proved itself with is still good. */
+    /** Whether the caller's credential is still valid. */
     boolean isValid(Callers.Proven proven) {
         Caller caller = proven.caller();
         if (proven.expiresAtMs() != 0 && proven.expiresAtMs() <= clockMs.getAsLong()) {
@@ -274,7 +280,7 @@ public final class Gate {
                 || table().credentials().isValid(caller.credential(), caller.principal(), clockMs.getAsLong());
     }
 
-    /** Fails, in any mode, if the caller lacks a permission that the rule demands, or if the rule demands none. */
+    /** Fails, in any mode, if the caller lacks a permission that the rule requires, or if the rule checks none. */
     static <Q> void check(Rule<Q> rule, Rights granted, Caller caller, Q request) {
         Rights rights = granted.forOneRequest();
         rule.check().check(rights, caller, request);
@@ -282,19 +288,22 @@ public final class Gate {
     }
 
     /**
-     * Completes with who asks for something that is no call of a gRPC service, if he may do it.
+     * Authenticates and authorizes a request that is not a gRPC call, and completes with its caller.
      *
-     * @param headers say who it is
+     * @param headers the headers that carry the credential
      * @param certificate the encoded {@link ClientCertificate}; null without one
-     * @param from makes the caller of who that is
-     * @param what names it, for who is told of refusals
+     * @param from the caller before authentication
+     * @param what the name of the operation, for reports of denials
      */
     public CompletableFuture<Caller> admit(
             Metadata headers, @Nullable String certificate, Caller from, String what, Demand demand) {
         return admit(headers, certificate, from, what, (rights, caller) -> rights.demand(demand));
     }
 
-    /** The same with any check of the caller's permissions, which throws the denial. */
+    /**
+     * Like the other overload, with an arbitrary check of the caller's permissions. The check throws to deny the
+     * request.
+     */
     public CompletableFuture<Caller> admit(
             Metadata headers,
             @Nullable String certificate,
@@ -341,13 +350,13 @@ public final class Gate {
                 : bearer.strip();
     }
 
-    /** The hash by which a token is known. */
+    /** The SHA-256 hash under which a token is stored. */
     public static ByteString hash(String token) {
         try {
             byte[] text = token.getBytes(java.nio.charset.StandardCharsets.UTF_8);
             return ByteString.copyFrom(MessageDigest.getInstance("SHA-256").digest(text));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("each JDK has SHA-256", e);
+            throw new IllegalStateException("every JDK has SHA-256", e);
         }
     }
 }

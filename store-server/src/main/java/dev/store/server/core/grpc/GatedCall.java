@@ -36,25 +36,26 @@ final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
     private final ResponseCheck responses;
     private final Answers answers;
 
-    /** Say where the call comes from; not needed any more when that is known of its caller. */
+    /** The request headers. They are dropped once the caller is authenticated. */
     private volatile Metadata headers;
 
     private volatile ServerCall.@Nullable Listener<Q> served;
     private volatile @Nullable Asking asking;
 
     /**
-     * What came while the call waits, and while that is made up for; null otherwise. It is set only by what handles an event, so
-     * that the next event finds it. Changed while this is locked.
+     * Events that arrive while the call waits for this member to catch up, or while the queue is being drained; null
+     * otherwise. Only an event handler sets it, so the next event always sees it. Modified under the lock of this
+     * object.
      */
     private volatile @Nullable Queue<Runnable> later;
 
-    /** Whether it waits for this member to catch up. Guarded by this. */
+    /** Whether the call is waiting for this member to catch up. Guarded by this. */
     private boolean waits;
 
-    /** The only request of a call that has one; what it shows is judged by it again and again. */
+    /** The request of a single-request call. It is checked again when permissions change between responses. */
     private volatile @Nullable Q only;
 
-    /** Whether responses show stored data. Assumed until a request says otherwise. */
+    /** Whether responses contain stored data. Assumed until a request says otherwise. */
     private volatile boolean shows = true;
 
     /** The namespace that the latest request named, not validated. */
@@ -68,9 +69,11 @@ final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
 
     private record Asking(Caller caller, CallerStanding standing) {}
 
-    /** Decides about a part of the call, and fails if it is refused. */
+    /** An authorization check for one step of the call. It throws to deny the step. */
     private interface Check<T> {
-        /** @param last whether this member has caught up, so that what it says holds */
+        /**
+         * @param last whether this member has caught up, so that a denial is final
+         */
         T passed(boolean last);
     }
 
@@ -84,9 +87,9 @@ final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
     }
 
     /**
-     * Begins a call.
+     * Starts a call.
      *
-     * @param serve serves it for its caller
+     * @param serve starts the service's handler for the authenticated caller
      */
     static <Q extends Message, A> ServerCall.Listener<Q> start(
             Gate gate,
@@ -102,7 +105,10 @@ final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
         return gated;
     }
 
-    /** The caller. A stream of requests can stay open without sending one, so opening it already needs some permission. */
+    /**
+     * Authenticates the caller. A stream can stay open without sending a request, so opening one already needs some
+     * permission.
+     */
     private Caller authenticated(ServerCall<Q, A> call) {
         Callers.Proven found = rule.proves() ? callers.unproven(call, headers) : callers.of(gate, call, headers);
         asking = new Asking(found.caller(), new CallerStanding(gate, found));
@@ -122,8 +128,8 @@ final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
     }
 
     /**
-     * Does something if a check lets it pass. Before it is refused, this member catches up and the check is made once more; what
-     * comes meanwhile waits.
+     * Runs an action if a check passes. After a first denial, this member catches up with the leader and repeats the
+     * check. Events that arrive meanwhile are queued.
      */
     private <T> void judge(Check<T> check, Consumer<T> then) {
         T passed;
@@ -137,7 +143,7 @@ final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
                 waits = true;
                 later = later == null ? new ArrayDeque<>() : later;
             }
-            // It goes on in a thread that knows nothing of this call, such as how much time it has.
+            // The call resumes on a thread that lacks its gRPC context, including its deadline.
             Context context = Context.current();
             var unused = gate.catchUp()
                     .whenComplete((done, failure) -> context.run(() -> {
@@ -152,7 +158,10 @@ final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
         then.accept(passed);
     }
 
-    /** Who could not catch up does not know whether it may refuse somebody: another member does. */
+    /**
+     * Repeats the check. If catching up failed, a denial may be wrong, so that failure is returned and the client can
+     * try another member.
+     */
     private static <T> T caughtUp(Check<T> check, @Nullable Throwable failure) {
         try {
             return check.passed(true);
@@ -212,7 +221,7 @@ final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
         inOrder(() -> judge(last -> admitted(request, last), this::pass));
     }
 
-    /** The request, if its caller may make it. */
+    /** Returns the request if the caller may make it. */
     private Q admitted(Q request, boolean last) {
         String named = callers.namespaceOf(request);
         if (named != null) {
@@ -328,9 +337,9 @@ final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
         }
     }
 
-    /** The answers of the call. */
+    /** The response side of the call. */
     private final class Answers extends ForwardingServerCall.SimpleForwardingServerCall<Q, A> {
-        /** Whether the gate has ended the call: nothing of what serves it gets out any more. */
+        /** Whether the authorizer has closed the call. Nothing from the handler reaches the client after that. */
         private final AtomicBoolean over = new AtomicBoolean();
 
         Answers(ServerCall<Q, A> call) {
@@ -359,7 +368,7 @@ final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
             unlessOver(() -> super.sendMessage(message));
         }
 
-        /** What serves the call may answer while the gate ends it. */
+        /** The handler may respond while the authorizer is closing the call. */
         private void unlessOver(Runnable answer) {
             if (isOver()) {
                 return;
@@ -386,7 +395,7 @@ final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
             return isOver() || super.isCancelled();
         }
 
-        /** Ends the call; what serves it is told that its caller has gone. */
+        /** Closes the call. The handler sees a cancellation. */
         void end(StatusRuntimeException reason) {
             if (!over.compareAndSet(false, true)) {
                 return;
@@ -400,7 +409,7 @@ final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
             }
         }
 
-        /** Whoever refuses, be it the apply thread: observers are told here. */
+        /** Reports every denial that closes the call, including one from the apply thread. */
         private void observe(Status status, Metadata trailers) {
             if (status.getCode() == Status.Code.PERMISSION_DENIED || status.getCode() == Status.Code.UNAUTHENTICATED) {
                 gate.reportDenial(caller(), method(), GrpcErrors.fromStatus(status, trailers, null), true);

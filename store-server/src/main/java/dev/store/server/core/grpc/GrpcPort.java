@@ -23,11 +23,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The gRPC port. Calls are handled on the event loops themselves, which saves a hand-over for each, and is why nothing
- * that handles them may block.
+ * Builds and starts the gRPC server on the client port. Handlers run directly on the event loops, which saves a thread
+ * hand-off per call. No handler may therefore block.
  */
 public final class GrpcPort {
-    /** The transport's bound for one message; requests are held to {@link Limits#REQUEST_BYTES} with a better error. */
+    /**
+     * The transport's limit for one message. The lower {@link Limits#REQUEST_BYTES} is enforced separately, with a
+     * clearer error.
+     */
     private static final int MAX_MESSAGE_BYTES = 4 * 1024 * 1024;
 
     /** The limit for the headers of a request, on gRPC and HTTP. A JWT with hundreds of groups must fit. */
@@ -35,7 +38,7 @@ public final class GrpcPort {
 
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Header that names the address for which a part of this process makes a call. */
+    /** Header with which a protocol adapter of this process names the address of its client. */
     public static final Metadata.Key<String> FOR = Callers.FOR;
 
     /** Header with which a protocol adapter of this process names its interface. */
@@ -48,17 +51,18 @@ public final class GrpcPort {
     public static final Duration MEMBERS_PING = Duration.ofSeconds(10);
 
     /**
-     * How much of a connection is framed before it is written (WeightedFairQueueByteDistributor asks the channel how much it
-     * takes). With Netty's 64 KiB a list of a thousand keys, or a response of a watch, takes several rounds.
+     * How many bytes of a connection are framed before they are written (WeightedFairQueueByteDistributor asks the
+     * channel how much it accepts). With Netty's default of 64 KiB, a list of a thousand keys or a watch response takes
+     * several rounds.
      */
     private static final WriteBufferWaterMark WRITE_BUFFER = new WriteBufferWaterMark(256 << 10, 512 << 10);
 
     private final NettyServerBuilder builder;
     private final Gate gate;
-    /** What each call of a public service must pass, the last one first. */
+    /** The interceptors of public services. The last one runs first. */
     private final List<ServerInterceptor> checks = new ArrayList<>();
 
-    /** What each call of another member must pass, the last one first. */
+    /** The interceptors of peer services. The last one runs first. */
     private final List<ServerInterceptor> memberChecks = new ArrayList<>();
 
     private List<ServerInterceptor> tracing = List.of();
@@ -72,11 +76,11 @@ public final class GrpcPort {
     private final List<ServerServiceDefinition> guarded = new ArrayList<>();
 
     /**
-     * Prepares the port.
+     * Configures the port without opening it.
      *
-     * @param eventLoops accept connections and handle calls
-     * @param maxRequestBytes largest request of the public services
-     * @param gate is passed by all their calls
+     * @param eventLoops the threads that accept connections and handle calls
+     * @param maxRequestBytes the size limit for requests to public services
+     * @param gate the authorizer of all calls to public services
      */
     public GrpcPort(ClientSettings settings, EventLoopGroup eventLoops, long maxRequestBytes, Gate gate) {
         this.gate = gate;
@@ -103,22 +107,19 @@ public final class GrpcPort {
                 .addTransportFilter(gate.transportFilter());
     }
 
-    /** Has calls of the public services that are added from now on pass a check first. */
+    /** Adds an interceptor to the public services that are added after this call. */
     public GrpcPort check(ServerInterceptor check) {
         checks.add(check);
         return this;
     }
 
-    /** Has calls of the services for members that are added from now on pass a check first. */
+    /** Adds an interceptor to the peer services that are added after this call. */
     public GrpcPort checkMembers(ServerInterceptor check) {
         memberChecks.add(check);
         return this;
     }
 
-    /**
-     * Has connections that speak TLS served, and lets nobody call as a member who does not show that he is one. To be called
-     * before services for members are added.
-     */
+    /** Enables TLS, and requires a member certificate for peer calls. Call it before adding peer services. */
     public GrpcPort serveTls(NodeTls tls) {
         open.passTls(tls);
         MemberCertificates members = new MemberCertificates(open::of, tls);
@@ -126,18 +127,21 @@ public final class GrpcPort {
         return checkMembers(members);
     }
 
-    /** Has connections that speak HTTP/1 served, where gRPC would end them. */
+    /** Enables HTTP/1 on this port. Without it, gRPC closes HTTP/1 connections. */
     public GrpcPort passHttp(HttpHandover handover) {
         open.passHttp(handover);
         return this;
     }
 
-    /** A member that pings more often than is allowed would be cut off, with all that it has passed on. */
+    /**
+     * The shortest ping interval that the server permits. It must allow the pings of members, or their connections
+     * would be closed with all forwarded requests.
+     */
     static long permittedMillis(Duration wanted) {
         return Math.min(wanted.toMillis(), MEMBERS_PING.toMillis() / 2);
     }
 
-    /** Has calls of the public services that are added from now on traced. */
+    /** Enables tracing for the public services that are added after this call. */
     public GrpcPort trace(CallTracer tracer) {
         tracing = List.of(new TracingInterceptor(tracer));
         return this;
@@ -158,7 +162,8 @@ public final class GrpcPort {
     /**
      * Adds a public service of another protocol.
      *
-     * @param translators see each call before the checks, the last one first, so that they can tell of all failures in the terms of that protocol
+     * @param translators interceptors that run before the checks, the last one first, so that they can translate every
+     *     failure to the errors of that protocol
      */
     public GrpcPort add(ServerServiceDefinition service, ServerInterceptor... translators) {
         AuthorizedHandler.requireForAll(service);
@@ -167,29 +172,29 @@ public final class GrpcPort {
     }
 
     /**
-     * Adds a service for members, whose requests hold a public request and a little more. They are served however many
-     * clients there are: their reads and writes depend on it.
+     * Adds a peer service. Its requests may be slightly larger than the public requests that they wrap. Connection and
+     * call limits do not apply, because clients' reads and writes depend on peer calls.
      */
     public GrpcPort addInternal(BindableService service) {
         return addGuarded(ServerInterceptors.intercept(service, memberChecks), answers, failures);
     }
 
-    /** What all its calls pass. */
+    /** The authorizer of this port. */
     public Gate gate() {
         return gate;
     }
 
-    /** The calls of clients that are under way. */
+    /** The client calls in flight. */
     public OpenCalls calls() {
         return calls;
     }
 
-    /** How calls have ended, those of members too. */
+    /** The call metrics, including peer calls. */
     public CallFigures figures() {
         return figures;
     }
 
-    /** Names of the public services that were added. */
+    /** The names of the public services that were added. */
     public List<String> services() {
         return List.copyOf(services);
     }
@@ -201,8 +206,8 @@ public final class GrpcPort {
     }
 
     /**
-     * Serves the same within this process, for whoever translates another protocol: without a connection, which would have a
-     * limit of calls for all of his callers together, and take the place of a client.
+     * Starts an in-process server with the same services, for protocol adapters. A network connection would put all of
+     * an adapter's clients under one connection's call limit, and would use a client's connection slot.
      */
     public Server startWithin(String name) throws IOException {
         return InProcessServerBuilder.forName(name)
@@ -220,9 +225,8 @@ public final class GrpcPort {
     }
 
     private GrpcPort addGuarded(ServerServiceDefinition service, ServerInterceptor... guards) {
-        // Requests are parsed below the interceptors, so that one that is no message is answered like any other
-        // failure.
-        // The last one named sees the call first: failures of the others are mapped too.
+        // Requests are parsed inside the interceptors, so that a malformed request is handled like any other failure.
+        // The last interceptor sees the call first, so it also maps the failures of the others.
         guarded.add(ServerInterceptors.intercept(
                 ServerInterceptors.useMarshalledMessages(service, new PassThrough()), guards));
         return this;

@@ -16,7 +16,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/** A port all of whose connections go to the HTTP server of this process. It costs nothing until somebody connects. */
+/**
+ * A listening port that hands every connection to the HTTP server of this process. It costs nothing until a client
+ * connects.
+ */
 public final class HandoverPort implements AutoCloseable {
     private static final int PATIENCE_SECONDS = 10;
 
@@ -27,11 +30,11 @@ public final class HandoverPort implements AutoCloseable {
     }
 
     /**
-     * Opens one.
+     * Opens the port.
      *
-     * @param tls null without encryption
-     * @param eventLoops accept connections, and keep them until they speak
-     * @throws IOException if the address cannot be listened on
+     * @param tls null if TLS is off
+     * @param eventLoops the threads that accept connections and hold them until the first bytes arrive
+     * @throws IOException if the address cannot be bound
      */
     public static HandoverPort open(
             Endpoint listen, @Nullable NodeTls tls, HttpHandover handover, EventLoopGroup eventLoops)
@@ -54,12 +57,12 @@ public final class HandoverPort implements AutoCloseable {
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
             throw new IOException(
-                    "http listen address " + listen + ": cannot be listened on: " + bound.cause(), bound.cause());
+                    "http listen address " + listen + ": cannot listen: " + bound.cause(), bound.cause());
         }
         return new HandoverPort(bound.channel());
     }
 
-    /** The port that is open. */
+    /** The bound port number. */
     public int port() {
         return ((InetSocketAddress) listener.localAddress()).getPort();
     }
@@ -69,7 +72,9 @@ public final class HandoverPort implements AutoCloseable {
         listener.close().awaitUninterruptibly();
     }
 
-    /** Waits until somebody speaks, by when it is known who he is. */
+    /**
+     * Waits for the client's first bytes. By then the TLS handshake is complete and the client certificate is known.
+     */
     private static final class Caller extends ReadTimeoutHandler {
         private final HttpHandover handover;
 

@@ -5,7 +5,7 @@ import dev.store.raft.Replica;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.keyspace.ClusterIncarnation;
 
-/** Makes the header of answers. Who the member is never changes, so only the rest is asked for with each answer. */
+/** Builds response headers. The cluster id and member id never change, so they are read only once. */
 public final class Headers {
     private final Replica replica;
     private final long clusterId;
@@ -18,18 +18,21 @@ public final class Headers {
         this.memberId = info.memberId();
     }
 
-    /** The header of an answer that is true at a revision. */
+    /** The header of a response that reflects the given revision. */
     public ResponseHeader at(long revision) {
         return of(replica.term(), revision);
     }
 
-    /** The header of an answer about the present. */
+    /** The header of a response that reflects the current revision. */
     public ResponseHeader now() {
         ReplicaInfo info = replica.info();
         return of(info.term(), info.revision());
     }
 
-    /** The restored cluster that answers come from; fails with {@code NOT_READY} until it has begun. */
+    /**
+     * The cluster's incarnation, which changes with each restore. Fails with {@code NOT_READY} until the incarnation
+     * has started.
+     */
     public ClusterIncarnation incarnation() {
         return replica.incarnation();
     }

@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives connections that another port has accepted to the HTTP server of this process. A server of Netty takes whatever its
- * listening channel reads as a connection that it has accepted (ServerBootstrapAcceptor), so one is put there.
+ * Hands connections that another port has accepted to the HTTP server of this process. A Netty server treats anything
+ * that its listening channel reads as an accepted connection (ServerBootstrapAcceptor), so this class injects the
+ * connection there.
  */
 public final class HttpHandover {
     private static final Logger LOG = LoggerFactory.getLogger(HttpHandover.class);
@@ -25,24 +26,27 @@ public final class HttpHandover {
     private final Supplier<CompletableFuture<Channel>> listener;
 
     /**
-     * Makes one.
+     * Creates a hand-over.
      *
-     * @param listener the channel on which the HTTP server listens; asked for with each connection, and not before the first
+     * @param listener supplies the HTTP server's listening channel; called for each connection, and not before the
+     *     first
      */
     public HttpHandover(Supplier<CompletableFuture<Channel>> listener) {
         this.listener = listener;
     }
 
-    /** Whether a connection was accepted by another port. Its event loop is that port's until it is registered anew. */
+    /**
+     * Whether another port accepted the connection. It stays on that port's event loop until it is registered again.
+     */
     public static boolean hasBrought(Channel connection) {
         return connection.hasAttr(BROUGHT);
     }
 
     /**
-     * Takes a connection over.
+     * Hands a connection over.
      *
-     * @param caller reads nothing by itself, and has no handlers but that of TLS
-     * @param first what was read of it already
+     * @param caller a connection with auto-read off and no handlers except the TLS handler
+     * @param first the bytes that have already been read
      */
     void take(Channel caller, ByteBuf first) {
         caller.attr(BROUGHT).set(true);
@@ -55,7 +59,7 @@ public final class HttpHandover {
                                 caller.deregister().addListener(left -> offer(caller, server));
                             } else {
                                 if (failure != null) {
-                                    LOG.warn("HTTP on the client port is not served: {}", failure.toString());
+                                    LOG.warn("cannot serve HTTP on the client port: {}", failure.toString());
                                 }
                                 end(caller);
                             }
@@ -70,7 +74,7 @@ public final class HttpHandover {
                         return false;
                     }
                     server.pipeline().fireChannelRead(caller);
-                    // One that is too many has its socket closed, of which nobody is told.
+                    // The server closes the socket of a connection over its limit, without any notification.
                     return caller.isOpen();
                 })
                 .addListener(taken -> {
@@ -80,7 +84,10 @@ public final class HttpHandover {
                 });
     }
 
-    /** Netty does it only for a connection that has an event loop; handlers hold buffers. */
+    /**
+     * Removes the handlers, which hold buffers. Netty does this only for a connection that is registered with an event
+     * loop.
+     */
     private static void dropHandlersIfUnregistered(Channel closed) {
         ChannelPipeline handlers = closed.pipeline();
         while (!closed.isRegistered() && handlers.last() != null) {
@@ -92,7 +99,9 @@ public final class HttpHandover {
         var unused = connection.close();
     }
 
-    /** Keeps what is read until the server's handlers are there: one read of an encrypted connection brings several parts. */
+    /**
+     * Buffers input until the server's handlers are installed. One read on a TLS connection can yield several buffers.
+     */
     private static final class Held extends ChannelInboundHandlerAdapter {
         private final Queue<Object> parts = new ArrayDeque<>();
 
@@ -112,11 +121,11 @@ public final class HttpHandover {
         }
 
         private void passOn(ChannelHandlerContext context) {
-            // The server's initializer tells of the registration once more.
+            // The server's initializer fires the registration event a second time.
             if (context.isRemoved()) {
                 return;
             }
-            // First, as the server turns it off again when it has enough.
+            // Enable auto-read first, because the server turns it off again when it has read enough.
             context.channel().config().setAutoRead(true);
             for (Object bytes = parts.poll(); bytes != null; bytes = parts.poll()) {
                 context.fireChannelRead(bytes);

@@ -21,16 +21,21 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Holds the answers of all calls to the {@link AnswerMemory}. Its place is where messages are encoded already. */
+/**
+ * Charges the large responses of all calls to the {@link AnswerMemory}, and delays them while it is full. It must be
+ * installed where messages are already serialized.
+ */
 final class LargeAnswers implements ServerInterceptor {
-    /** How long an answer that is there waits for room. */
+    /** How long a response that is already built waits for room. */
     static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private final AnswerMemory memory;
     private final Consumer<SocketAddress> cutOff;
     private final Duration patience;
 
-    /** @param cutOff ends the connection from an address */
+    /**
+     * @param cutOff closes the connection from an address
+     */
     LargeAnswers(AnswerMemory memory, Consumer<SocketAddress> cutOff, Duration patience) {
         this.memory = memory;
         this.cutOff = cutOff;
@@ -113,7 +118,8 @@ final class LargeAnswers implements ServerInterceptor {
                     }
                     refuse(memory.full());
                 } else if (!ended) {
-                    // A stream loses its place if it ends, and whoever does not read is cut off in time.
+                    // Keep waiting: a closed stream would lose its position, and clients that do not read are
+                    // eventually disconnected.
                     awaitRoom();
                 }
             });
@@ -216,7 +222,7 @@ final class LargeAnswers implements ServerInterceptor {
             return false;
         }
 
-        /** Everything that was written has left this process. */
+        /** Releases the reservations, because everything that was written has left this process. */
         private void release() {
             while (true) {
                 AnswerMemory.Held answer;
@@ -246,7 +252,7 @@ final class LargeAnswers implements ServerInterceptor {
             this.call = call;
         }
 
-        /** Is called when less than 32 KiB of the call are left to write, so after each answer that is counted. */
+        /** Called when less than 32 KiB of the call remain to be written, and therefore after each counted response. */
         @Override
         public void onReady() {
             call.release();

@@ -1,13 +1,13 @@
 package dev.store.server.core.grpc;
 
 /**
- * What is left to do about an {@link Error} that somebody below would catch and forget, such as that no memory is left for
- * sockets: it goes where errors go that nobody catches, which ends the process.
+ * Escalates an {@link Error} that a library would otherwise swallow, such as running out of memory for socket buffers.
+ * The error goes to the default uncaught exception handler, which exits the process.
  */
 public final class LastResort {
     private LastResort() {}
 
-    /** Tells of the error; returns only where the process does not end by it. */
+    /** Reports the error. Returns only if the handler does not exit the process. */
     public static void failed(Error error) {
         Thread.UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();
         if (handler != null) {

@@ -52,7 +52,7 @@ public final class LeaseGuard {
         this.gate = gate;
     }
 
-    /** Fails unless the caller may do something with a lease. */
+    /** Fails unless the caller may perform an operation on a lease. */
     private interface Check {
         void demand(LeaseAccess access, LeaseState lease);
     }

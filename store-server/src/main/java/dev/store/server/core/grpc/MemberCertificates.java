@@ -14,7 +14,7 @@ import io.netty.handler.ssl.SslHandler;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Lets nobody make the calls of members who speaks TLS and does not show the certificate of one. */
+/** Requires a member certificate for peer calls over TLS. */
 final class MemberCertificates extends ServerTransportFilter implements ServerInterceptor {
     private static final Attributes.Key<Boolean> MEMBER = Attributes.Key.create("store-member");
 
@@ -38,7 +38,7 @@ final class MemberCertificates extends ServerTransportFilter implements ServerIn
     private boolean isMember(Channel connection) {
         SslHandler encryption = connection.pipeline().get(SslHandler.class);
         if (encryption == null) {
-            // Members of before, who are let in until nobody is without encryption.
+            // A member that has not been switched to TLS yet. It is accepted as long as the TLS mode allows plain text.
             return tls.takesPlain();
         }
         return tls.isMember(encryption.engine().getSession());
@@ -50,7 +50,8 @@ final class MemberCertificates extends ServerTransportFilter implements ServerIn
         if (!Boolean.TRUE.equals(call.getAttributes().get(MEMBER))) {
             throw new StoreException(
                     ErrorCode.UNREACHABLE,
-                    "certificate of the caller: not a member's (expected: one with a DNS name as tls.member-name says)");
+                    "the caller's certificate is not a member certificate (expected: a certificate with"
+                            + " a DNS name that matches tls.member-name)");
         }
         return next.startCall(call, headers);
     }

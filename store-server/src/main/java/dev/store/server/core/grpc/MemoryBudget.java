@@ -10,11 +10,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The memory for all that clients add to a member, together: records that it must have at hand, leases, open calls. Each has a share,
- * but the shares add up to more, so that any of them can be used well. Past the whole no records are added, and calls get what the
- * records leave. The rest of the heap is for what can be done without, and for the work itself.
+ * The overall memory budget for everything that clients add to a member: in-memory records, leases and open calls.
  *
- * <p>Tells of shares that are nearly used up: in the log, once each time, and in the status.
+ * <p>Each kind has its own limit. Those limits add up to more than the overall budget, so that any one kind can use a
+ * large part of it. When the overall budget is full no records are added, and open calls get only what the records
+ * leave. The rest of the heap is for caches and working memory.
+ *
+ * <p>A budget that is nearly full is reported in the status, and logged once each time it crosses the threshold.
  */
 public final class MemoryBudget {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryBudget.class);
@@ -27,10 +29,10 @@ public final class MemoryBudget {
     private volatile List<MemoryUse> shares = List.of();
 
     /**
-     * Makes the budget of two fifths of the heap.
+     * Creates a budget of two fifths of the heap.
      *
-     * @param records what is held by all members alike
-     * @param calls what is open at this one
+     * @param records the memory of replicated data, which is the same on all members
+     * @param calls the calls that are open on this member
      */
     public MemoryBudget(Supplier<List<MemoryUse>> records, OpenCalls calls) {
         this(Runtime.getRuntime().maxMemory() / 5 * 2, records, calls);
@@ -42,7 +44,7 @@ public final class MemoryBudget {
         this.calls = calls;
     }
 
-    /** Adds up anew; to be done every now and then. */
+    /** Recomputes the totals. Call it periodically. */
     public void look() {
         List<MemoryUse> all = new ArrayList<>(records.get());
         long held = all.stream().mapToLong(MemoryUse::heldBytes).sum();
@@ -54,18 +56,18 @@ public final class MemoryBudget {
             if (!share.isShort()) {
                 told.remove(share.of());
             } else if (told.add(share.of())) {
-                LOG.warn("{} (past it nothing is added; remove some, or raise -Xmx on all members)", share);
+                LOG.warn("{} (at the limit nothing more can be added; delete some, or raise -Xmx on all members)", share);
             }
         }
     }
 
-    /** Whether no records may be added, although their own share may have room. */
+    /** Whether the overall budget is full. No records may be added then, even if their own budget has room. */
     public boolean isFull() {
         List<MemoryUse> last = shares;
         return !last.isEmpty() && last.get(last.size() - 1).isFull();
     }
 
-    /** What is short, in words. */
+    /** Describes the budgets that are nearly full. */
     List<String> problems() {
         return shares.stream()
                 .filter(MemoryUse::isShort)

@@ -1,18 +1,18 @@
 package dev.store.server.core.grpc;
 
 /**
- * How much of its share of a member's memory something takes.
+ * The usage and limit of one memory budget of a member.
  *
- * @param of what it is for, in the plural
- * @param heldBytes bytes that it takes, by estimate
- * @param maxBytes bytes that it may take
+ * @param of what the memory is used for, as a plural noun
+ * @param heldBytes the estimated usage
+ * @param maxBytes the limit
  */
 public record MemoryUse(String of, long heldBytes, long maxBytes) {
     boolean isFull() {
         return heldBytes >= maxBytes;
     }
 
-    /** Whether somebody should do something before anything is refused. */
+    /** Whether usage is above 80 %, so that an operator should act before requests are rejected. */
     boolean isShort() {
         return heldBytes > maxBytes / 5 * 4;
     }

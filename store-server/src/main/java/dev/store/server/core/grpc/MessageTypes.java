@@ -9,8 +9,8 @@ import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import java.util.Objects;
 
 /**
- * Finds the protobuf types of a gRPC method, from its schema if it has one. A message that is asked for its type first looks up all its
- * accessors by reflection. For all methods together, that took 5 % of a node's start.
+ * Finds the protobuf types of a gRPC method, from its schema if it has one. Asking a message for its type first looks
+ * up all its accessors by reflection. For all methods together, that took 5 % of a node's startup time.
  */
 final class MessageTypes {
     private MessageTypes() {}

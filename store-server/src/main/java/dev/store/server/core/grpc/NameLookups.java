@@ -16,12 +16,14 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up the names of instances. A name whose server does not answer blocks a thread for many seconds, so names that were found
- * last time have threads of their own, and so have new ones; each name is looked up once at a time, and what was found last
- * holds for a while.
+ * Resolves the host names of service instances asynchronously.
+ *
+ * <p>An unresponsive DNS server blocks a thread for many seconds, so names that resolved last time, new names and
+ * failing names use separate thread pools. Each name has at most one lookup in flight, and the last resolved address is
+ * kept for a while as a fallback.
  */
 public final class NameLookups implements AutoCloseable {
-    /** Looks a name up, and may block. */
+    /** Resolves a name, and may block. */
     public interface Resolver {
         InetAddress[] all(String name) throws UnknownHostException;
     }
@@ -32,10 +34,10 @@ public final class NameLookups implements AutoCloseable {
     private static final long HOLDS_NANOS = Duration.ofMinutes(10).toNanos();
 
     /**
-     * What is known of a name.
+     * The cached result for a name.
      *
-     * @param address what was found last; null if nothing, or if that was too long ago
-     * @param failing whether the last lookup found nothing
+     * @param address the last resolved address; null if there is none, or if it is too old
+     * @param failing whether the last lookup failed
      */
     private record Known(@Nullable InetAddress address, long atNanos, boolean failing) {}
 
@@ -67,9 +69,9 @@ public final class NameLookups implements AutoCloseable {
     }
 
     /**
-     * The first address of a name. Fails if there is none; does not complete while that is not known.
+     * Resolves a name to its first address. Fails if the name has none, and stays pending while there is no result.
      *
-     * @param patienceMs how long an answer is waited for before the one of the last lookup is taken
+     * @param patienceMs how long to wait for the lookup before using the previous result
      */
     public CompletableFuture<InetAddress> find(String name, long patienceMs) {
         Known last;
@@ -116,7 +118,7 @@ public final class NameLookups implements AutoCloseable {
         try {
             address = resolver.all(name)[0];
         } catch (UnknownHostException e) {
-            // Said below, where it is known what else holds.
+            // Reported below, after the cache has been updated.
         }
         synchronized (this) {
             underWay.remove(name);

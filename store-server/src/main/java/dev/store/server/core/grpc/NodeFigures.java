@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What the process knows of itself and the replica does not: adds it to a status. */
+/** Adds process-level information, which the replica does not have, to a status response. */
 public final class NodeFigures {
     /** The version of the server and the git commit that it was built from. */
     public record Build(String version, String commit) {}
@@ -24,10 +24,10 @@ public final class NodeFigures {
     private final @Nullable NodeTls tls;
 
     /**
-     * Begins to count.
+     * Creates the reporter.
      *
-     * @param problems what else people must know of the node
-     * @param tls null without encryption
+     * @param problems supplies further warnings about the node, for operators
+     * @param tls null if TLS is off
      */
     public NodeFigures(
             Build build,
@@ -46,7 +46,7 @@ public final class NodeFigures {
         this.tls = tls;
     }
 
-    /** The status with the figures of the process. */
+    /** Returns the status with the version, uptime, watch count, memory, TLS state and problems of this process. */
     public StatusResponse complete(StatusResponse status) {
         TlsFigures.Builder encryption = TlsFigures.newBuilder().setMode("off");
         if (tls != null) {

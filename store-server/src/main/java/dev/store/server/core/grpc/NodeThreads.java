@@ -16,14 +16,14 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All threads of the edge: event loops, pumps of watch streams, and one for periodic jobs. */
+/** The thread pools of the server layer: event loops, watch stream pumps, a timer and a background thread. */
 public final class NodeThreads implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeThreads.class);
 
     /**
-     * Half of the processors: the others are for Raft and for applying. Every further loop splits what could be read and
-     * written together, and wakes another thread for what passes from a client's connection to a member's: with two
-     * loops on two processors a linearizable get took seven times the CPU that it takes with one.
+     * Half of the processors; the rest are for Raft and the apply thread. Each additional event loop splits I/O that
+     * could be batched, and wakes another thread whenever a request passes from a client connection to a peer
+     * connection. With two loops on two processors, a linearizable get took seven times the CPU that it takes with one.
      */
     private static final int SHARE = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
@@ -39,33 +39,33 @@ public final class NodeThreads implements AutoCloseable {
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    /** Loops of connections; nothing may block them. */
+    /** The event loops of the connections. Nothing may block them. */
     public EventLoopGroup eventLoops() {
         return eventLoops;
     }
 
-    /** Runs turns of streams that follow something, each short. */
+    /** Runs the pumps of watch and subscription streams. Each run must be short. */
     public Executor watches() {
         return watches;
     }
 
-    /** Runs what nobody waits for, one after the other. */
+    /** Runs tasks that no caller waits for, one at a time. */
     public Executor background() {
         return background;
     }
 
-    /** Wakes others later; nothing may hold it up. */
+    /** Schedules delayed tasks, which must not block. */
     public ScheduledExecutorService timer() {
         return timer;
     }
 
-    /** Runs a job again and again; a failure is logged and does not end it. */
+    /** Runs a job periodically. A failure is logged, and the job stays scheduled. */
     public void every(Duration interval, String name, Runnable job) {
         Runnable guarded = () -> {
             try {
                 job.run();
             } catch (RuntimeException | Error e) {
-                // After an error too: the timer would drop the job, without a word.
+                // Catch errors too, because the timer would silently drop the job.
                 LOG.error("periodic job failed: job={}", name, e);
             }
         };
@@ -73,7 +73,7 @@ public final class NodeThreads implements AutoCloseable {
         AlignedTimer.repeat(timer, interval, guarded);
     }
 
-    /** Ends all jobs. */
+    /** Stops all periodic jobs. */
     public void stopJobs() {
         timer.shutdown();
         try {

@@ -14,8 +14,8 @@ import java.util.Map;
 /**
  * Reports the commands that the state machine would have denied in observe mode, such as a put on another team's lease.
  *
- * <p>The state machine repeats the checks that the {@link Gate} made when the request arrived. A denial with the same text as one that
- * the gate has just reported is therefore not counted again.
+ * <p>The state machine repeats the checks that the {@link Gate} made when the request arrived. A denial with the same
+ * message as one that the authorizer has just reported is therefore not counted again.
  */
 public final class ObservedDenials {
     /** Reports name the kind of the command after this prefix, because a command does not know its gRPC method. */
@@ -26,14 +26,14 @@ public final class ObservedDenials {
 
     private final Gate gate;
 
-    /** When the gate last reported each text, oldest first. Guarded by this. */
+    /** When the authorizer last reported each message, oldest first. Guarded by this. */
     private final Map<String, Long> reported = new LinkedHashMap<>();
 
     private ObservedDenials(Gate gate) {
         this.gate = gate;
     }
 
-    /** Has the denials of the commands that this member proposes counted, logged and audited. */
+    /** Starts counting, logging and auditing the denials of the commands that this member proposes. */
     public static void connect(Replica replica, Gate gate) {
         ObservedDenials denials = new ObservedDenials(gate);
         gate.add((Gate.Observer) (caller, method, reason, enforced) -> {

@@ -10,14 +10,14 @@ import io.grpc.ServerInterceptor;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Counts the calls that are under way over all connections: watches, waits for locks, subscriptions, streams of any kind. Each
- * takes some memory for as long as it is open, whatever it is for.
+ * Limits the number of calls in flight over all connections, including watches, lock waits, subscriptions and all other
+ * streams. Each call holds memory for as long as it is open.
  */
 public final class OpenCalls implements ServerInterceptor {
-    /** What was measured of a stream with one watch, and some more. */
+    /** The measured memory of a stream with one watch, plus a margin. */
     static final int CALL_BYTES = 5_000;
 
-    /** So many are served whatever else is in memory. */
+    /** This many calls are always allowed, however much memory is in use. */
     private static final int LEAST = 1_000;
 
     private final int most;
@@ -29,18 +29,18 @@ public final class OpenCalls implements ServerInterceptor {
         this.max = max;
     }
 
-    /** As many as take a third of the heap. */
+    /** Creates a limit that corresponds to a third of the heap. */
     static OpenCalls ofHeap() {
         return new OpenCalls((int)
                 Math.min(Integer.MAX_VALUE / CALL_BYTES, Runtime.getRuntime().maxMemory() / 3 / CALL_BYTES));
     }
 
-    /** Says how much memory there is for calls now; those that are open stay. */
+    /** Sets the memory that is currently available for calls. Open calls are not closed. */
     void within(long bytes) {
         max = (int) Math.min(most, Math.max(Math.min(LEAST, most), bytes / CALL_BYTES));
     }
 
-    /** The memory that open calls take, and may. */
+    /** The memory usage and limit of open calls. */
     public MemoryUse memory() {
         return new MemoryUse("open calls and streams", (long) underWay.get() * CALL_BYTES, (long) max * CALL_BYTES);
     }
@@ -52,7 +52,7 @@ public final class OpenCalls implements ServerInterceptor {
             underWay.decrementAndGet();
             throw new StoreException(
                     ErrorCode.OVERLOADED,
-                    "calls and streams under way: " + max + " (expected: fewer on this member, or a larger -Xmx)");
+                    "calls and streams in flight: " + max + " (expected: fewer on this member, or a larger -Xmx)");
         }
         try {
             return new Counted<>(next.startCall(call, headers));
@@ -62,7 +62,7 @@ public final class OpenCalls implements ServerInterceptor {
         }
     }
 
-    /** Is told of exactly one of both ends. */
+    /** Decrements the count. gRPC invokes exactly one of the two callbacks. */
     private final class Counted<Q> extends ForwardingServerCallListener.SimpleForwardingServerCallListener<Q> {
         Counted(ServerCall.Listener<Q> listener) {
             super(listener);

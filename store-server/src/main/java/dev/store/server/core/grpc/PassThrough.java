@@ -3,7 +3,7 @@ package dev.store.server.core.grpc;
 import io.grpc.MethodDescriptor;
 import java.io.InputStream;
 
-/** Leaves messages as they are on the wire, for the marshaller below to parse, or above to write. */
+/** A marshaller that leaves messages as raw bytes, so that parsing and serializing happen inside the interceptors. */
 final class PassThrough implements MethodDescriptor.Marshaller<InputStream> {
     @Override
     public InputStream stream(InputStream value) {

@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * The threads on which reads run that may cost disk time, so that they never hold up an event loop. What waits is
- * bounded: past the bound a read is refused, not queued.
+ * The thread pool for reads that may access the disk, so that they never block an event loop. The queue is bounded, and
+ * a read is rejected when it is full.
  */
 public final class ReadPool implements AutoCloseable {
     private final ThreadPoolExecutor threads;
@@ -24,8 +24,8 @@ public final class ReadPool implements AutoCloseable {
     /**
      * Starts the pool.
      *
-     * @param count number of threads
-     * @param queue most reads that wait for one
+     * @param count the number of threads
+     * @param queue the maximum number of queued reads
      */
     public ReadPool(int count, int queue) {
         this.queue = queue;
@@ -34,7 +34,7 @@ public final class ReadPool implements AutoCloseable {
         threads.allowCoreThreadTimeOut(true);
     }
 
-    /** Runs a read; fails with {@code OVERLOADED} at once if too many wait already. */
+    /** Runs a read. Fails immediately with {@code OVERLOADED} if the queue is full. */
     public <T> CompletableFuture<T> submit(Supplier<T> read) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         if (waiting.incrementAndGet() > queue) {
@@ -54,7 +54,10 @@ public final class ReadPool implements AutoCloseable {
         return answer;
     }
 
-    /** For streams that were admitted: each is queued at most once, so that they need no bound of their own. */
+    /**
+     * An executor without the queue limit, for streams that were already admitted. Each stream has at most one queued
+     * task.
+     */
     public Executor forStreams() {
         return threads;
     }

@@ -14,16 +14,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Opens views as fresh as asked for, evaluates them, and closes them. */
+/** Runs reads on a keyspace view at the requested consistency, and closes the view afterwards. */
 public final class Reads {
     private final Replica replica;
     private final ReadPool pool;
     private final Duration patience;
 
     /**
-     * Makes the way to read.
+     * Creates the reader.
      *
-     * @param patience longest wait for freshness where the call has no deadline
+     * @param patience how long to wait for this member to catch up, if the call has no deadline
      */
     public Reads(Replica replica, ReadPool pool, Duration patience) {
         this.replica = replica;
@@ -31,18 +31,18 @@ public final class Reads {
         this.patience = patience;
     }
 
-    /** The revision that this member shows once it is as fresh as the options demand. */
+    /** Waits until this member is as up to date as the options require, and returns its revision. */
     public CompletableFuture<Long> fresh(ReadOptions options) {
         Requests.read(options);
         return replica.fresh(options, timeout());
     }
 
-    /** The newest record of a scoped key. */
+    /** Reads the latest version of a scoped key. */
     public CompletableFuture<Keyspace.Newest> newest(ByteString scopedKey, ReadOptions options) {
         return fresh(options).thenCompose(revision -> here(() -> replica.newest(scopedKey)));
     }
 
-    /** A short read of a key or two, which may run twice. */
+    /** Runs a short read of one or two keys. The function may be invoked twice. */
     public <T> CompletableFuture<T> brief(ReadOptions options, Function<KeyspaceView, T> read) {
         return fresh(options)
                 .thenCompose(revision -> here(() -> {
@@ -52,7 +52,10 @@ public final class Reads {
                 }));
     }
 
-    /** Reads on the present thread, an event loop perhaps, as long as all lies in memory; else on the read pool. */
+    /**
+     * Reads on the current thread, which may be an event loop, if all the data is in memory. Otherwise retries on the
+     * read pool.
+     */
     private <T> CompletableFuture<T> here(Supplier<T> read) {
         try {
             return CompletableFuture.completedFuture(MemoryOnly.read(read));
@@ -61,29 +64,29 @@ public final class Reads {
         }
     }
 
-    /** A read of any size: runs on the read pool. */
+    /** Runs a read of any size on the read pool. */
     public <T> CompletableFuture<T> large(ReadOptions options, Function<KeyspaceView, T> read) {
         Context call = Context.current();
         return open(options).thenCompose(view -> {
             CompletableFuture<T> answer = pool.submit(() -> {
                 if (call.isCancelled()) {
                     throw io.grpc.Status.CANCELLED
-                            .withDescription("the caller ended the call")
+                            .withDescription("the client cancelled the call")
                             .asRuntimeException();
                 }
                 return read.apply(view);
             });
-            // Also if it never ran because the pool is full.
+            // Close the view even if the read never ran because the pool was full.
             return answer.whenComplete((done, failure) -> view.close());
         });
     }
 
-    /** Opens a view that the caller closes. */
+    /** Opens a view, which the caller must close. */
     public CompletableFuture<KeyspaceView> open(ReadOptions options) {
         return fresh(options).thenCompose(revision -> here(replica::view));
     }
 
-    /** The pool for work that is streamed. */
+    /** The read pool, for streaming reads. */
     public ReadPool pool() {
         return pool;
     }

@@ -24,16 +24,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call with one request whose result goes to the audit log. The call has passed the authorizer, which reports denials itself.
+ * A call with one request whose result goes to the audit log. The call has passed the authorizer, which reports denials
+ * itself.
  *
- * <p>An administrative act is recorded with its first response. A client that cancels a snapshot just before its end therefore still
- * leaves a line.
+ * <p>An administrative action is recorded with its first response. A client that cancels a snapshot just before its end
+ * therefore still leaves a line.
  */
 final class RecordedCall<Q extends Message, A> extends ForwardingServerCall.SimpleForwardingServerCall<Q, A> {
     private static final String HEADER = "header";
     private static final String REVISION = "revision";
 
-    /** A request that ends with another code has not taken effect. */
+    /** The codes with an unknown outcome. A request that fails with any other code has not taken effect. */
     private static final Set<Status.Code> INTERRUPTED = EnumSet.of(
             Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED, Status.Code.CANCELLED, Status.Code.INTERNAL);
 
@@ -128,7 +129,7 @@ final class RecordedCall<Q extends Message, A> extends ForwardingServerCall.Simp
         }
         StoreException error = GrpcErrors.fromStatus(status, trailers, null);
         if (rule.proves()) {
-            // A name that is no user may be a password typed into the wrong field.
+            // A name that is not a user may be a password typed into the wrong field.
             String user = claimedUser(request);
             Caller claimed = gate.table().users().containsKey(user) ? caller.as(user, 0) : caller;
             recorder.failed(claimed, Rule.Noted.AS_LOGIN, method(), request, String.valueOf(error.getMessage()), true);
@@ -160,7 +161,7 @@ final class RecordedCall<Q extends Message, A> extends ForwardingServerCall.Simp
         return getMethodDescriptor().getFullMethodName();
     }
 
-    /** All answers have a header, with the revision under one number, in Store's protocol as in etcd's. */
+    /** Reads the revision from a response header. Store's and etcd's headers have it under the same field number. */
     private static long revisionOf(Object answer) {
         if (answer instanceof Message message) {
             FieldDescriptor header = message.getDescriptorForType().findFieldByName(HEADER);

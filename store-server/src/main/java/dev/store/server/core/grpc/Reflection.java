@@ -7,18 +7,18 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Server reflection, by which tools learn the services of a node. */
+/** gRPC server reflection, which lets tools such as grpcurl discover a node's services. */
 public final class Reflection {
     private Reflection() {}
 
-    /** In both versions of the protocol, for callers who are known. */
+    /** Both versions of the reflection service. They require a caller with at least one permission. */
     public static List<ServerServiceDefinition> services() {
         return Stream.of(ProtoReflectionServiceV1.newInstance(), v1alpha())
                 .map(service -> ForeignServices.gated(service.bindService(), Caller.STORE, Rule.known()))
                 .toList();
     }
 
-    /** Python's grpcio-reflection, among others, asks by no other. */
+    /** Some clients, including Python's grpcio-reflection, use only this version. */
     @SuppressWarnings("deprecation")
     private static BindableService v1alpha() {
         return io.grpc.protobuf.services.ProtoReflectionService.newInstance();

@@ -10,11 +10,11 @@ import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Answers unary calls from futures. */
+/** Sends the result of a future as the response of a unary call. */
 public final class Replies {
     private Replies() {}
 
-    /** Starts the work of a call and answers with what comes out of it, also if starting it throws. */
+    /** Starts the work and responds with its result or failure, including an exception thrown while starting it. */
     public static <T> void answer(StreamObserver<T> call, Supplier<CompletableFuture<T>> work) {
         ignoreCancellation(call);
         CompletableFuture<T> future;
@@ -34,7 +34,7 @@ public final class Replies {
         });
     }
 
-    /** The result of a command, or the error that applying it ended with. */
+    /** Returns the result of a command, or throws the error that applying it produced. */
     public static CommandResult successful(CommandResult result) {
         if (result.hasFailure()) {
             throw toException(result.getFailure());
@@ -42,12 +42,12 @@ public final class Replies {
         return result;
     }
 
-    /** The error that a failure stands for. An unknown code becomes {@code INTERNAL}. */
+    /** Converts a command's failure to an exception. An unknown code becomes {@code INTERNAL}. */
     public static StoreException toException(Failure failure) {
         return new StoreException(code(failure.getCode()), failure.getMessage(), failure.getDetailsMap(), null);
     }
 
-    /** Without a handler, answering a call that its caller has ended would throw. */
+    /** Without a cancel handler, responding to a cancelled call would throw. */
     private static void ignoreCancellation(StreamObserver<?> call) {
         if (call instanceof ServerCallStreamObserver<?> serverCall) {
             serverCall.setOnCancelHandler(() -> {});

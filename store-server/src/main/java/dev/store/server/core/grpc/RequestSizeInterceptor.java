@@ -10,8 +10,8 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 
 /**
- * Refuses requests past their limit with an error that says so. The transport has a limit too, somewhat higher, but
- * knows no details for its error.
+ * Rejects requests over the size limit with a descriptive error. The transport has a slightly higher limit, but its
+ * error has no details.
  */
 final class RequestSizeInterceptor implements ServerInterceptor {
     private final long maxBytes;

@@ -12,10 +12,10 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream of requests that is answered by a stream: the pump takes requests too.
+ * Base class of a bidirectional stream. The pump of {@link AnswerStream} also consumes the requests.
  *
- * @param <Q> requests
- * @param <A> answers
+ * @param <Q> the request type
+ * @param <A> the response type
  */
 public abstract class RequestStream<Q, A> extends AnswerStream<A> implements StreamObserver<Q> {
     private final Queue<Q> requests = new ConcurrentLinkedQueue<>();
@@ -24,7 +24,7 @@ public abstract class RequestStream<Q, A> extends AnswerStream<A> implements Str
     private volatile boolean stopping;
 
     /**
-     * Makes the stream; {@link #start} takes its first request.
+     * Creates the stream. Call {@link #start} to read its first request.
      *
      * @param executor runs the pump
      */
@@ -32,13 +32,13 @@ public abstract class RequestStream<Q, A> extends AnswerStream<A> implements Str
         super(call, executor);
     }
 
-    /** Takes the first request. */
+    /** Starts the stream and reads the first request. */
     public void start() {
         listen();
         call().request(1);
     }
 
-    /** Listens to the connection, and takes no request yet. */
+    /** Registers the handlers, without reading a request yet. */
     @Override
     public final void listen() {
         super.listen();
@@ -62,29 +62,35 @@ public abstract class RequestStream<Q, A> extends AnswerStream<A> implements Str
         wake();
     }
 
-    /** The node stops, or hears of no leader: says what there is to say, then ends the stream. */
+    /**
+     * Sends the pending responses, then closes the stream. Called when the node shuts down or has lost contact with the
+     * leader.
+     */
     public final void stop() {
         stopping = true;
         wake();
     }
 
-    /** What a client is told whose stream ends because another member serves it better. */
+    /** The error that tells the client to reopen the stream on another member. */
     protected StatusRuntimeException stopped() {
         return GrpcErrors.toGrpc(new StoreException(
-                ErrorCode.NOT_READY, "the member is stopping, or hears of no leader (expected: another member)"));
+                ErrorCode.NOT_READY, "the member is stopping, or has no contact with a leader (expected: a retry on another member)"));
     }
 
-    /** Whether the stream ends once the client has closed its sending side and all responses are written. */
+    /** Whether the stream closes once the client has closed its sending side and all responses are written. */
     protected boolean endsAfterLastRequest() {
         return true;
     }
 
-    /** The next request that has come; null if there is none. */
+    /** The next received request; null if there is none. */
     protected final @Nullable Q nextRequest() {
         return requests.poll();
     }
 
-    /** Everything there was to say is said: ends the stream if the client asks for no more, or the node stops. */
+    /**
+     * Closes the stream if the client has sent its last request or the node is stopping. Call it when all responses are
+     * written.
+     */
     protected final void finishIfDone() {
         if (ended().isDone()) {
             return;

@@ -27,11 +27,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that the caller may read every key, configuration entry, service, lock and traffic policy in a response, whatever the
- * request asked for. It stops the data if a {@link Rule} and its service disagree about what a request means.
+ * Checks that the caller may read every key, configuration entry, service, lock and traffic policy in a response,
+ * whatever the request asked for. It blocks the data if a {@link Rule} and its service disagree about what a request
+ * means.
  *
- * <p>The places of such records in a response type are found once, from its descriptor, so a new method is covered without any
- * code. A response is not looked at if its type holds no records, or if the caller may read the whole namespace. Thread-safe.
+ * <p>The fields that hold such records are found once, from the descriptor of the response type, so a new method is
+ * covered without any code. A response is not inspected if its type holds no records, or if the caller may read the
+ * whole namespace. Thread-safe.
  */
 final class ResponseCheck {
     private static final ByteString SLASH = ByteString.copyFromUtf8("/");
@@ -84,7 +86,7 @@ final class ResponseCheck {
         root = node(response, new HashMap<>());
     }
 
-    /** The check for a method as gRPC generated it. */
+    /** Creates the check for a generated method descriptor. */
     static ResponseCheck of(MethodDescriptor<?, ?> method) {
         return new ResponseCheck(MessageTypes.response(method));
     }
@@ -190,7 +192,7 @@ final class ResponseCheck {
             }
         }
 
-        /** Reads only the names, and skips over values without copying them. */
+        /** Reads only the names, and skips the values without copying them. */
         private void serialized(Node node, CodedInputStream in) throws IOException {
             RecordType type = node.type();
             ByteString[] parts = new ByteString[type == null ? 0 : node.fields().size()];
@@ -221,7 +223,7 @@ final class ResponseCheck {
                 // The caller may not learn the name either.
                 throw new StoreException(
                         ErrorCode.PERMISSION_DENIED,
-                        "the response holds data in namespace \"" + namespace
+                        "the response contains data in namespace \"" + namespace
                                 + "\" that the caller may not read (expected: a request for permitted names only)");
             }
         }

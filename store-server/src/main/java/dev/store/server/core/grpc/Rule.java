@@ -11,36 +11,38 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The permissions that the requests of a method need. Every method of every interface has a rule. A request for which the rule
- * demands nothing is denied, so a public method must say that it is public: {@link #open}, {@link #login} or {@link
- * Rights#demandNothing}.
+ * The permissions that the requests of a method need. Every method of every interface has a rule. A request for which
+ * the rule checks no permission is denied, so a public method must be declared as public: {@link #open}, {@link #login}
+ * or {@link Rights#demandNothing}.
  *
- * @param check fails with {@code PERMISSION_DENIED} if a request needs more rights than there are
- * @param shows whether the answer to a request shows what is stored, and changes nothing: it is held back if the caller has lost
- *     the right meanwhile
- * @param apart whether a refused request is told apart from the others of its stream, by who serves it; else the call ends
- * @param noted who is to know of what was done
- * @param proves whether the call is made to prove who somebody is: a proof that came with it may be long over, and does not count
- * @param <Q> requests
+ * @param check fails with {@code PERMISSION_DENIED} if the caller lacks a permission that the request needs
+ * @param shows whether a request is read-only and returns stored data; its response is withheld if the caller has lost
+ *     the permission in the meantime
+ * @param apart whether the service rejects a denied request inside the stream, which stays open; otherwise a denial
+ *     closes the call
+ * @param noted the audit category
+ * @param proves whether this is a login call; a credential that is sent with it may have expired long ago, and is
+ *     ignored
+ * @param <Q> the request type
  */
 public record Rule<Q>(Check<? super Q> check, Predicate<? super Q> shows, boolean apart, Noted noted, boolean proves) {
     private static final Check<Object> PUBLIC = (rights, caller, request) -> rights.demandNothing();
 
-    /** What is written down of requests that were served. */
+    /** How successful requests are recorded in the audit log. */
     public enum Noted {
-        /** Nothing: they change nothing that others see. */
+        /** Not recorded, because they change nothing that other callers can see. */
         NEVER,
-        /** They change what is stored. */
+        /** Writes of stored data. */
         AS_CHANGE,
-        /** They change who may do what, or how the cluster is run. */
+        /** Administrative actions, which change permissions or how the cluster is run. */
         AS_ACT,
-        /** They exchange a password for a token. */
+        /** Logins, which exchange a password for a token. */
         AS_LOGIN,
-        /** They revoke the caller's own token. */
+        /** Logouts, which revoke the caller's own token. */
         AS_LOGOUT
     }
 
-    /** For what changes something, or, by the request, only shows it. */
+    /** Creates the rule of a method that writes or, depending on the request, only reads. */
     public Rule(Check<? super Q> check, Predicate<? super Q> shows, boolean apart) {
         this(check, shows, apart, Noted.AS_CHANGE);
     }
@@ -49,7 +51,7 @@ public record Rule<Q>(Check<? super Q> check, Predicate<? super Q> shows, boolea
         this(check, shows, apart, noted, false);
     }
 
-    /** Holds a request against the rights of who asks. */
+    /** Checks a request against the caller's permissions. */
     @FunctionalInterface
     public interface Check<Q> {
         void check(Rights rights, Caller caller, Q request);
@@ -60,47 +62,50 @@ public record Rule<Q>(Check<? super Q> check, Predicate<? super Q> shows, boolea
         return check.equals(PUBLIC);
     }
 
-    /** For a public method. */
+    /** The rule of a public method. */
     public static <Q> Rule<Q> open() {
         return new Rule<>(PUBLIC, request -> false, false, Noted.NEVER);
     }
 
-    /** For logging in. */
+    /** The rule of a login method. */
     public static <Q> Rule<Q> login() {
         return new Rule<>(PUBLIC, request -> false, false, Noted.AS_LOGIN, true);
     }
 
-    /** For logging out. */
+    /** The rule of a logout method. */
     public static <Q> Rule<Q> logout() {
         return new Rule<>(PUBLIC, request -> false, false, Noted.AS_LOGOUT);
     }
 
-    /** For what everybody may ask who has any right at all. */
+    /** The rule of a method that any caller with at least one permission may call. */
     public static <Q> Rule<Q> known() {
         return shows((rights, caller, request) -> rights.demandAny());
     }
 
-    /** For what shows something that is stored. */
+    /** The rule of a method that reads stored data. */
     public static <Q> Rule<Q> shows(Check<? super Q> check) {
         return new Rule<>(check, request -> true, false, Noted.NEVER);
     }
 
-    /** For what changes something. It is decided again when the change is applied; this only spares the log. */
+    /**
+     * The rule of a method that writes. The write is authorized again at apply; this check only keeps denied writes out
+     * of the log.
+     */
     public static <Q> Rule<Q> changes(Check<? super Q> check) {
         return new Rule<>(check, request -> false, false);
     }
 
-    /** For what changes leases: what ends with them is seen when it is applied. */
+    /** The rule of a method that changes leases. The keys that are deleted with a lease are checked at apply. */
     public static <Q> Rule<Q> leases() {
         return changes((rights, caller, request) -> rights.demandLeases(caller.namespace()));
     }
 
-    /** For what shows leases. */
+    /** The rule of a method that reads leases. */
     public static <Q> Rule<Q> leasesShown() {
         return shows((rights, caller, request) -> rights.demandLeasesShown(caller.namespace()));
     }
 
-    /** For something of the cluster, or of access. */
+    /** The rule of a method that needs a cluster-wide permission, on the cluster or on access control. */
     public static <Q> Rule<Q> of(AccessKind kind, AccessAction action) {
         Demand demand = Demand.of(kind, action);
         return new Rule<>(
@@ -110,18 +115,21 @@ public record Rule<Q>(Check<? super Q> check, Predicate<? super Q> shows, boolea
                 action == AccessAction.ACCESS_ACTION_READ ? Noted.NEVER : Noted.AS_ACT);
     }
 
-    /** For what shows names. */
+    /** The rule of a method that reads a range of names. */
     public static <Q> Rule<Q> read(AccessKind kind, Function<? super Q, NameSpan> names) {
         return shows((rights, caller, request) ->
                 rights.demand(Demand.read(kind, caller.namespace(), names.apply(request))));
     }
 
-    /** For what changes names. */
+    /** The rule of a method that writes a range of names. */
     public static <Q> Rule<Q> write(AccessKind kind, Function<? super Q, NameSpan> names) {
         return writeEach(kind, request -> List.of(names.apply(request)));
     }
 
-    /** For a write of several names. Any known caller may send an empty list, which the service then rejects as invalid. */
+    /**
+     * The rule of a method that writes several names. Any caller with a permission may send an empty list, which the
+     * service then rejects as invalid.
+     */
     public static <Q> Rule<Q> writeEach(AccessKind kind, Function<? super Q, List<NameSpan>> names) {
         return changes((rights, caller, request) -> {
             List<NameSpan> written = names.apply(request);
@@ -132,24 +140,26 @@ public record Rule<Q>(Check<? super Q> check, Predicate<? super Q> shows, boolea
         });
     }
 
-    /** For what says how names are kept. */
+    /** The rule of a method that needs the {@code manage} permission on a range of names. */
     public static <Q> Rule<Q> manage(AccessKind kind, Function<? super Q, NameSpan> names) {
         Rule<Q> rule = changes((rights, caller, request) ->
                 rights.demand(Demand.manage(kind, caller.namespace(), names.apply(request))));
         return rule.act();
     }
 
-    /** The same where answers show what is stored, whatever the right is called. */
+    /** Returns this rule for a method whose responses contain stored data, whichever permission it requires. */
     public Rule<Q> shown() {
         return new Rule<>(check, request -> true, apart, noted, proves);
     }
 
-    /** The same for what changes who may do what, whoever may ask for it. */
+    /** Returns this rule with requests audited as administrative actions, whichever permission they require. */
     public Rule<Q> act() {
         return new Rule<>(check, shows, apart, Noted.AS_ACT, proves);
     }
 
-    /** The same for a stream whose requests are answered apart: who serves it refuses one of them by itself. */
+    /**
+     * Returns this rule for a stream whose service rejects denied requests individually, without closing the stream.
+     */
     public Rule<Q> each() {
         return new Rule<>(check, shows, true, noted, proves);
     }

@@ -4,8 +4,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Runs a body on an executor whenever asked, never twice at a time, and once more if asked while it ran: the body may
- * keep state without locks, and no request is lost.
+ * Runs a task on an executor on demand, never concurrently with itself. If it is scheduled while it is running, it runs
+ * once more. The task can therefore keep state without locks, and no wake-up is lost.
  */
 public final class SerialTask {
     private final Executor executor;
@@ -17,7 +17,7 @@ public final class SerialTask {
         this.body = body;
     }
 
-    /** Asks for a run; returns at once. */
+    /** Schedules a run, and returns immediately. */
     public void schedule() {
         if (requests.getAndIncrement() == 0) {
             executor.execute(this::run);

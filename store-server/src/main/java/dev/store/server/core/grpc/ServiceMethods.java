@@ -19,34 +19,34 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * The methods of a gRPC service, each of which is told who asks. What gRPC generates hands over the request alone, and keeps
- * the rest in a context that belongs to a thread.
+ * Binds the methods of a gRPC service to handlers that receive the authenticated {@link Caller} as an argument. gRPC's
+ * generated base classes pass only the request, and keep everything else in a thread-local context.
  */
 public final class ServiceMethods {
     private final ServiceDescriptor generated;
     private final String via;
     private final List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
 
-    /** Answers a request; what it throws is told like a future that fails. */
+    /** Handles a unary request. A thrown exception is treated like a failed future. */
     @FunctionalInterface
     public interface Answer<Q, A> {
         CompletableFuture<A> answer(Caller caller, Q request);
     }
 
-    /** Answers a request as often and as late as it wants. */
+    /** Handles a request by writing any number of responses to the call, at any time. */
     @FunctionalInterface
     public interface Serve<Q, A> {
         void serve(Caller caller, Q request, ServerCallStreamObserver<A> call);
     }
 
-    /** Takes the requests of a stream, of which each may name a namespace: {@link Caller#in}. */
+    /** Opens a stream of requests. Each request may name its own namespace, see {@link Caller#in}. */
     @FunctionalInterface
     public interface Open<Q, A> {
         StreamObserver<Q> open(Caller caller, ServerCallStreamObserver<A> call);
     }
 
     /**
-     * A service without methods.
+     * Starts a service with no methods bound.
      *
      * @param via the interface that it belongs to, see {@link Caller}
      */
@@ -55,26 +55,26 @@ public final class ServiceMethods {
         this.via = via;
     }
 
-    /** Adds a method with one request and one answer. */
+    /** Adds a unary method. */
     public <Q extends Message, A> ServiceMethods answer(
             MethodDescriptor<Q, A> method, Rule<? super Q> rule, Answer<Q, A> answer) {
         return serve(
                 method, rule, (caller, request, call) -> Replies.answer(call, () -> answer.answer(caller, request)));
     }
 
-    /** The same where the answer is the encoded message. */
+    /** Adds a unary method whose handler returns a serialized response. */
     public <Q extends Message> ServiceMethods answerEncoded(
             MethodDescriptor<Q, ?> method, Rule<? super Q> rule, Answer<Q, ByteString> answer) {
         return answer(encoded(method), rule, answer);
     }
 
-    /** Adds a method with one request, the answers to which are encoded messages. */
+    /** Adds a single-request method whose handler writes serialized responses. */
     public <Q extends Message> ServiceMethods serveEncoded(
             MethodDescriptor<Q, ?> method, Rule<? super Q> rule, Serve<Q, ByteString> serve) {
         return serve(encoded(method), rule, serve);
     }
 
-    /** Adds a method with one request. */
+    /** Adds a single-request method, either unary or server-streaming. */
     public <Q extends Message, A> ServiceMethods serve(
             MethodDescriptor<Q, A> method, Rule<? super Q> rule, Serve<Q, A> serve) {
         Callers callers = Callers.of(method, via);
@@ -90,7 +90,7 @@ public final class ServiceMethods {
                                 serve.serve(callers.of(connected, request), request, of(answers))));
     }
 
-    /** Adds a method with a stream of requests, each of which is held against the rule. */
+    /** Adds a bidirectional streaming method. Each request is checked against the rule. */
     public <Q extends Message, A> ServiceMethods open(
             MethodDescriptor<Q, A> method, Rule<? super Q> rule, Open<Q, A> open) {
         return add(
@@ -101,9 +101,9 @@ public final class ServiceMethods {
     }
 
     /**
-     * Adds a method with a stream of requests, each of which has one answer, see {@link AnsweredInOrder}.
+     * Adds a streaming method with one response per request, see {@link AnsweredInOrder}.
      *
-     * @param atOnce how many requests may be under way
+     * @param atOnce the maximum number of requests in flight
      */
     public <Q extends Message, A> ServiceMethods answerInOrder(
             MethodDescriptor<Q, A> method, Rule<? super Q> rule, int atOnce, Answer<Q, A> answer) {
@@ -124,7 +124,8 @@ public final class ServiceMethods {
         GatedMethod<Q> gated = new GatedMethod<>(rule, callers, ResponseCheck.of(asGenerated(method)));
         methods.add(ServerMethodDefinition.create(method, new AuthorizedHandler<>((call, headers) -> {
             Gate gate = Callers.gate(call);
-            // Streams live on when rights are turned on; most others do not, and pay nothing where there are none.
+            // A stream may still be open when access control is turned on, so it is always wrapped. Unary calls are
+            // short, and skip the wrapper while access control is off.
             BiFunction<Caller, ServerCall<Q, A>, ServerCall.Listener<Q>> serve =
                     (caller, served) -> RecordedCall.handler(gate, rule, caller, handler.apply(caller))
                             .startCall(served, headers);
@@ -154,7 +155,7 @@ public final class ServiceMethods {
                 .build();
     }
 
-    /** The service, which must have all of its methods. */
+    /** Builds the service definition. Fails unless every method is bound. */
     public ServerServiceDefinition bound() {
         if (methods.size() != generated.getMethods().size()) {
             throw new IllegalStateException("methods of " + generated.getName() + ": " + methods.size() + " (expected: "

@@ -36,30 +36,30 @@ public final class ShownLeases {
     }
 
     /**
-     * A lease.
+     * A lease that the caller may see.
      *
-     * @param attachedKeys how many keys and records on it may be known of
+     * @param attachedKeys the number of attached keys and records that the caller may see
      */
     public record Shown(LeaseState lease, int attachedKeys) {}
 
-    /** What a caller may know now. */
+    /** The leases that a caller may see under the current access control mode. */
     public static ShownLeases to(Caller caller, Replica replica) {
         AccessTable table = replica.access();
         return new ShownLeases(replica, caller, table, table.inForce(caller));
     }
 
-    /** What a caller could see if access control were enforced. */
+    /** The leases that a caller could see if access control were enforced. */
     static ShownLeases ifEnforced(Caller caller, Replica replica) {
         AccessTable table = replica.access();
         return new ShownLeases(replica, caller, table, table.rights(caller));
     }
 
-    /** Whether the caller may see a lease of its namespace. It may have to read files. */
+    /** Whether the caller may see a lease of its namespace. It may read from disk. */
     public boolean isShown(LeaseState lease) {
         return all || access.owns(lease) || on(lease).findAny().isPresent();
     }
 
-    /** The leases of the caller's namespace with greater numbers than one, in order. */
+    /** The visible leases of the caller's namespace whose ids are greater than {@code after}, in order of id. */
     public Stream<Shown> leases(long after) {
         Stream<LeaseState> leases = replica.leases().stream()
                 .filter(lease -> lease.id() > after)
@@ -70,7 +70,7 @@ public final class ShownLeases {
                         .filter(shown -> shown.attachedKeys() > 0 || access.owns(shown.lease()));
     }
 
-    /** The keys on a lease; records of the faces are their own business. */
+    /** The visible keys that are attached to a lease. The internal records of services are omitted. */
     public List<ByteString> keys(long leaseId) {
         return replica.lease(leaseId).stream()
                 .flatMap(this::on)

@@ -5,10 +5,10 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 
 /**
- * Where the buffers of connections come from. Without memory for one Netty closes the connection that wanted it, and goes
- * on: the node would lose clients and members here and there. It ends instead.
+ * The allocator of socket buffers, which exits the process when direct memory runs out. Netty would only close the
+ * connection that needed the buffer, so the node would keep running and lose clients and peers at random.
  *
- * <p>Otherwise the same as gRPC's own: chunks of 2 MiB.
+ * <p>Otherwise it matches gRPC's own allocator, with chunks of 2 MiB.
  */
 public final class SocketBuffers extends PooledByteBufAllocator {
     private static final int MAX_ORDER = 8;
@@ -26,7 +26,7 @@ public final class SocketBuffers extends PooledByteBufAllocator {
                 defaultUseCacheForAllThreads());
     }
 
-    /** One for all connections of the process. */
+    /** The allocator that all connections of the process share. */
     public static ByteBufAllocator ofProcess() {
         return OF_PROCESS;
     }

@@ -11,7 +11,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
-/** Has the spans of calls begin and end, and tells whoever serves them which they are. */
+/** Starts and finishes the tracing span of each call, and exposes it to the handler as a call attribute. */
 final class TracingInterceptor implements ServerInterceptor {
     private static final Attributes.Key<TraceContext> SPAN = Attributes.Key.create("store-span");
 

@@ -8,13 +8,13 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * Writes bytes to a stream without a copy between: {@code ByteString.writeTo(OutputStream)} hands over a copy of its array, as a
- * stream might keep it, or change it. The streams of transports, for which this is, do neither.
+ * Writes a {@code ByteString} to a stream without copying it. {@code ByteString.writeTo(OutputStream)} copies its
+ * array, because a stream might keep or modify it. The streams of gRPC transports do neither.
  */
 public final class Uncopied {
     private Uncopied() {}
 
-    /** Writes to a stream that only reads what it is given, and only during the call. */
+    /** Writes the bytes. The target must neither modify the array nor use it after the call. */
     public static void write(ByteString bytes, OutputStream target) throws IOException {
         UnsafeByteOperations.unsafeWriteTo(bytes, new Output(target));
     }

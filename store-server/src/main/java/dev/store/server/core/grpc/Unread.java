@@ -6,45 +6,45 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Since when the caller of a stream reads nothing. What it was sent last stays in memory for it alone, so it loses the stream if that
- * lasts while there is more to say.
+ * Detects a slow consumer: a client that has stopped reading its stream. The last responses stay in memory for that
+ * client alone, so the stream is closed if it stays blocked too long while more data is pending.
  */
 public final class Unread {
     private static final Duration WITHIN = Duration.ofMinutes(1);
 
     private final LongSupplier nanoClock;
-    /** 0 while something can be written. */
+    /** When the stream became blocked; 0 while it is writable. */
     private volatile long since;
 
     public Unread(LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
     }
 
-    /** The connection takes more, or does not. */
+    /** Records whether the connection is writable. */
     public void look(boolean takesMore) {
         if (takesMore) {
             since = 0;
         } else if (since == 0) {
-            // Never 0, which says something else.
+            // Avoid 0, which means writable.
             since = nanoClock.getAsLong() | 1;
         }
     }
 
-    /** Whether the stream is to end with {@link #refusal}. */
+    /** Whether the stream has been blocked too long, and must be closed with {@link #refusal}. */
     public boolean isTooLong() {
         long from = since;
         return from != 0 && nanoClock.getAsLong() - from > WITHIN.toNanos();
     }
 
     /**
-     * What a caller is told who does not read.
+     * The error for a client that does not read.
      *
-     * @param next what to do instead
+     * @param next what the client should do next
      */
     public static StoreException refusal(String stream, String next) {
         return new StoreException(
                 ErrorCode.OVERLOADED,
-                stream + ": nothing was read for " + WITHIN.toSeconds() + " s (expected: a caller who reads; " + next
+                stream + ": nothing was read for " + WITHIN.toSeconds() + " s (expected: a client that reads its stream; " + next
                         + ")");
     }
 }

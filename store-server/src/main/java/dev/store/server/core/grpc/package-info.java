@@ -1,4 +1,7 @@
-/** What all services share: answering calls, freshness, pools, limits and the gRPC port itself. */
+/**
+ * The gRPC layer that all services share: the server on the client port, method binding, interceptors, response headers
+ * and the in-process channel.
+ */
 @NullMarked
 package dev.store.server.core.grpc;
 

@@ -1,23 +1,23 @@
 package dev.store.server.core.health;
 
 /**
- * One thing that a probe looks at.
+ * The result of one check of a health probe.
  *
- * @param name a word
- * @param passed whether it is as it should be
- * @param remark what is wrong, or worth to know; may be empty
+ * @param name a single word
+ * @param passed whether the check passed
+ * @param remark the reason for a failure, or a note; may be empty
  */
 record Check(String name, boolean passed, String remark) {
     static Check passed(String name) {
         return new Check(name, true, "");
     }
 
-    /** Passed if nothing is wrong. */
+    /** Creates a result that has a remark only if the check failed. */
     static Check of(String name, boolean passed, String otherwise) {
         return new Check(name, passed, passed ? "" : otherwise);
     }
 
-    /** As Kubernetes' own servers write it. */
+    /** Formats the result as Kubernetes' own servers do. */
     String line() {
         return (passed ? "[+]" + name + " ok" : "[-]" + name + " failed") + (remark.isEmpty() ? "" : ": " + remark);
     }

@@ -11,13 +11,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps {@code grpc.health.v1} up to date: the empty name and each service say that the process serves, {@value #READY}
- * says that it knows a leader and has caught up.
+ * Keeps the {@code grpc.health.v1} service up to date. The empty name and each service name report that the process is
+ * serving. The name {@value #READY} reports that the member knows a leader and has caught up.
  *
- * <p>A member that is not ready still serves serializable reads and status, so only {@value #READY} tells it apart.
+ * <p>A member that is not ready still serves serializable reads and status, so only {@value #READY} distinguishes it.
  */
 public final class HealthMonitor {
-    /** The service name to ask for before sending traffic. */
+    /** The service name that a load balancer should check before it sends traffic. */
     public static final String READY = "ready";
 
     private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
@@ -28,9 +28,9 @@ public final class HealthMonitor {
     private boolean stopped;
 
     /**
-     * Starts with everything but {@value #READY} serving.
+     * Starts with every name serving except {@value #READY}.
      *
-     * @param services names of the services of the node
+     * @param services the names of the node's services
      */
     public HealthMonitor(Replica replica, Collection<String> services) {
         this.replica = replica;
@@ -43,7 +43,7 @@ public final class HealthMonitor {
         return () -> ForeignServices.open(health.getHealthService().bindService());
     }
 
-    /** Looks at the replica; to be called a few times a second. */
+    /** Updates the readiness from the replica. Call it a few times a second. */
     public synchronized void check() {
         boolean now = !stopped && replica.info().ready();
         if (now == ready) {
@@ -62,19 +62,19 @@ public final class HealthMonitor {
                 info.revision());
     }
 
-    /** Says of everything that it serves no more, for good, so that balancers look elsewhere. */
+    /** Permanently marks every name as not serving, so that load balancers move to other members. */
     public synchronized void stop() {
         stopped = true;
         ready = false;
         health.enterTerminalState();
     }
 
-    /** Whether the node is being stopped. */
+    /** Whether the node is shutting down. */
     synchronized boolean isStopped() {
         return stopped;
     }
 
-    /** The names that the monitor speaks for, beside those of the services. */
+    /** The names that the monitor reports in addition to the service names. */
     public static List<String> names() {
         return List.of(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, READY);
     }

@@ -14,14 +14,15 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * {@code /livez}, {@code /startupz} and {@code /readyz}, by the names and in the text of Kubernetes' own servers: {@code ok}, or what
- * failed. With {@code ?verbose} all that was looked at. Everybody may ask, so they name no one.
+ * Serves the health probes {@code /livez}, {@code /startupz} and {@code /readyz}, with the paths and format of
+ * Kubernetes' own servers. The response is {@code ok}, or the list of checks if one failed or {@code ?verbose} is
+ * given. The probes are public, so they reveal no member names.
  */
 public final class Probes implements Guest {
     private final Replica replica;
     private final HealthMonitor health;
 
-    /** Makes the probes of a node. */
+    /** Creates the probes of a node. */
     public Probes(Replica replica, HealthMonitor health) {
         this.replica = replica;
         this.health = health;

@@ -1,4 +1,4 @@
-/** What the node says about its own health. */
+/** A node's health endpoints: the gRPC health service and the HTTP probes. */
 @NullMarked
 package dev.store.server.core.health;
 

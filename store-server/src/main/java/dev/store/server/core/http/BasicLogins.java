@@ -16,17 +16,17 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Users who say their name and password with each request, as HTTP's Basic scheme has it. Each is logged in once, and that
- * login stands for the password in later requests.
+ * Supports HTTP Basic authentication. Each user name and password is exchanged for a login token once, and later
+ * requests with the same credentials use the cached token.
  */
 final class BasicLogins {
     private static final String SCHEME = "Basic ";
     private static final int MOST = 1_000;
 
-    /** For so long a member may not have heard of a login that it asked for itself. */
+    /** For this long, a member may not yet have applied a login that it requested itself. */
     private static final long HEARD_MS = 5_000;
 
-    /** A login that ends while a request is served would fail it. */
+    /** A token is replaced this long before it expires, so that it does not expire during a request. */
     private static final long SPARE_MS = 60_000;
 
     private record Login(String token, long madeAtMs, long expiresAtMs) {}
@@ -34,7 +34,7 @@ final class BasicLogins {
     private final Gate gate;
     private final Calls calls;
 
-    /** Keeps passwords out of what is remembered, also from who knows how the hash is made. */
+    /** Salts the cache keys, so that passwords cannot be looked up from them even though the hash function is known. */
     private final String salt = UUID.randomUUID().toString();
 
     /** Guarded by itself. */
@@ -52,7 +52,7 @@ final class BasicLogins {
         this.calls = calls;
     }
 
-    /** The name and password of a request; null if it proves itself otherwise, or not at all. */
+    /** The Base64-encoded name and password of a request; null if it uses another scheme or has no credential. */
     static @Nullable String credentials(HttpRequest request) {
         String proof = request.headers().get(HttpHeaderNames.AUTHORIZATION);
         return proof != null && proof.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
@@ -61,8 +61,8 @@ final class BasicLogins {
     }
 
     /**
-     * Completes with the request as one that proves itself by a token. Fails if the password is wrong, unless nobody is held
-     * against any right.
+     * Completes with a copy of the request that carries a bearer token. Fails if the password is wrong and access
+     * control is enforced.
      */
     CompletableFuture<HttpRequest> logIn(ServiceRequestContext context, HttpRequest request, String credentials) {
         ByteString key = Gate.hash(salt + credentials);
@@ -84,7 +84,10 @@ final class BasicLogins {
         });
     }
 
-    /** A login that still counts: one that is no longer there was ended, as by another password. */
+    /**
+     * Returns the cached login if it is still valid. A token that is missing from the table was revoked, for example by
+     * a password change.
+     */
     private @Nullable Login find(ByteString key) {
         synchronized (known) {
             Login login = known.get(key);
@@ -107,7 +110,7 @@ final class BasicLogins {
         try {
             text = new String(Base64.getDecoder().decode(credentials), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            // Nobody has an empty name: refused as a wrong password is.
+            // No user has an empty name, so this is rejected like a wrong password.
             text = "";
         }
         int colon = Math.max(0, text.indexOf(':'));

@@ -29,7 +29,7 @@ import java.util.function.BiConsumer;
 
 /** Calls the node's gRPC services through a {@link LocalChannel}, on behalf of the sender of an HTTP request. */
 public final class Calls implements AutoCloseable {
-    /** What requests come through that are no calls of a gRPC service. */
+    /** The interface name of HTTP requests that belong to no protocol adapter. */
     private static final String HTTP = "http";
 
     private static final AttributeKey<String> INTERFACE = AttributeKey.valueOf("store-interface");
@@ -48,14 +48,14 @@ public final class Calls implements AutoCloseable {
         return ClientInterceptors.intercept(channel.as(client(request)), PermissionChecks.markOnCall(request));
     }
 
-    /** Makes a call with one answer. */
+    /** Makes a unary call. */
     public static <Q, A> CompletableFuture<A> call(Channel channel, MethodDescriptor<Q, A> method, Q message) {
         return call(
                 channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(LIMIT_SECONDS, TimeUnit.SECONDS)),
                 message);
     }
 
-    /** The same with a call that has options of its own, and was not started. */
+    /** Makes a unary call that the caller has created with its own options, and has not started. */
     public static <Q, A> CompletableFuture<A> call(ClientCall<Q, A> call, Q message) {
         CompletableFuture<A> answer = new CompletableFuture<>();
         ClientCalls.asyncUnaryCall(call, message, new StreamObserver<A>() {
@@ -71,18 +71,18 @@ public final class Calls implements AutoCloseable {
 
             @Override
             public void onCompleted() {
-                // Has been answered.
+                // The future was completed in onNext.
             }
         });
         return answer;
     }
 
-    /** Exchanges a password for a token, for who sent a request. */
+    /** Exchanges a password for a token, on behalf of the sender of a request. */
     CompletableFuture<LoginResponse> logIn(ServiceRequestContext request, LoginRequest login) {
         return call(channel.unauthenticated(client(request)), AccessGrpc.getLoginMethod(), login);
     }
 
-    /** The users and rights that calls are held against. */
+    /** The authorizer of the calls. */
     Gate gate() {
         return gate;
     }
@@ -92,12 +92,18 @@ public final class Calls implements AutoCloseable {
         return Origin.of(request).address();
     }
 
-    /** Completes with who sent a request, if he may do something for which there is no call; fails if not. */
+    /**
+     * Checks a permission for an operation that makes no gRPC call. Completes with the caller, or fails with the
+     * denial.
+     */
     public CompletableFuture<Caller> admit(ServiceRequestContext request, Demand demand) {
         return admit(request, (rights, caller) -> rights.demand(demand));
     }
 
-    /** The same with any check of the caller's permissions, which throws the denial. */
+    /**
+     * Like the other overload, with an arbitrary check of the caller's permissions. The check throws to deny the
+     * request.
+     */
     public CompletableFuture<Caller> admit(ServiceRequestContext request, BiConsumer<Rights, Caller> check) {
         PermissionChecks.markChecked(request);
         return authenticate(request, check);

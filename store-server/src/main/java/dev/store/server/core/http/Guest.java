@@ -1,8 +1,10 @@
 package dev.store.server.core.http;
 
-/** An interface over HTTP. It owns nothing: it translates requests into the calls that gRPC clients make. */
+/**
+ * An HTTP protocol adapter. It holds no data, and translates HTTP requests into the same calls that gRPC clients make.
+ */
 @FunctionalInterface
 public interface Guest {
-    /** Adds its routes; called before a port opens, and not at all if none does. */
+    /** Adds the adapter's routes. Called before an HTTP server starts, and never if none starts. */
     void open(Routes routes, Calls store);
 }

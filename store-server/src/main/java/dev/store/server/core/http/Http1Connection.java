@@ -25,10 +25,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds the rules of RFC 9112 that Armeria lacks to one HTTP/1 connection. All methods run on the connection's event loop.
+ * Adds the rules of RFC 9112 that Armeria lacks to one HTTP/1 connection. All methods run on the connection's event
+ * loop.
  *
  * <ul>
- *   <li>An HTTP/1.0 client never receives chunks (section 6.1). Closing the connection ends a response of unknown length.
+ *   <li>An HTTP/1.0 client never receives chunks (section 6.1). Closing the connection marks the end of a response of
+ *       unknown length.
  *   <li>A client that closes its sending side still receives the responses to its complete requests (section 9.6).
  *   <li>The connection is closed after a 408 response, because the rest of the request may never arrive.
  * </ul>

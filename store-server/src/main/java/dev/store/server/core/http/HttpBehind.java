@@ -12,14 +12,16 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP server behind the client port, and behind an HTTP port that nobody chose. It opens without a first connection: who
- * comes from a member that has ended, as Patroni does, gives this one a second or two to answer. But it leaves the processors
- * to the start of the node, which wants a leader first.
+ * The HTTP server behind the client port and the default HTTP port, started in the background.
+ *
+ * <p>It starts without waiting for a first connection, because a client that fails over from a dead member, as Patroni
+ * does, allows only a second or two for a response. It does wait until the node is ready, so that it does not take CPU
+ * from startup and the first election.
  */
 public final class HttpBehind implements AutoCloseable {
     private static final Duration LOOK = Duration.ofMillis(100);
 
-    /** So many times at most: a node without a leader answers too. */
+    /** The maximum number of readiness polls. A node without a leader must serve HTTP too. */
     private static final int LOOKS = 100;
 
     private final HttpPort routes;
@@ -28,17 +30,17 @@ public final class HttpBehind implements AutoCloseable {
     private boolean closed;
 
     /**
-     * Makes one that is not open yet.
+     * Creates the server without starting it.
      *
-     * @param routes what it answers
+     * @param routes the routes that it serves
      */
     public HttpBehind(HttpPort routes) {
         this.routes = routes;
     }
 
     /**
-     * Opens it when the node is ready, or has not become so for long; a connection that comes before has it opened at once,
-     * and waits for it.
+     * Starts the server when the node is ready, or after a timeout. A connection that arrives earlier starts it
+     * immediately, and waits for it.
      */
     public void openOnceReady(BooleanSupplier ready, ScheduledExecutorService timer) {
         look(ready, timer, LOOKS);
@@ -52,14 +54,14 @@ public final class HttpBehind implements AutoCloseable {
         }
     }
 
-    /** Brings connections here. */
+    /** The hand-over that passes connections to this server. */
     public HttpHandover handover() {
         return handover;
     }
 
     private synchronized CompletableFuture<Channel> listener() {
         if (closed) {
-            return CompletableFuture.failedFuture(new IOException("the node stops"));
+            return CompletableFuture.failedFuture(new IOException("the node is stopping"));
         }
         if (server == null || server.isCompletedExceptionally()) {
             server = CompletableFuture.supplyAsync(this::serve, task -> new Thread(task, "store-http-start").start());
@@ -83,7 +85,7 @@ public final class HttpBehind implements AutoCloseable {
             opened = server;
         }
         if (opened != null) {
-            // Waits for one that is just being opened.
+            // Also waits for a server that is still starting.
             opened.handle((port, failure) -> port)
                     .thenAccept(port -> {
                         if (port != null) {

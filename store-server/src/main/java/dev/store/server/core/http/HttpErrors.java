@@ -9,13 +9,13 @@ import io.grpc.Status;
 import java.util.Objects;
 
 /**
- * Errors over HTTP: a status that follows from the code that gRPC clients are told, and a JSON object with the message and that code.
- * The form is that of etcd 3.4's gateway (grpc-gateway 1.9), on whose texts clients match.
+ * Builds HTTP error responses: a status that is derived from the gRPC code, and a JSON object with the message and that
+ * code. The format is that of etcd 3.4's gateway (grpc-gateway 1.9), because clients match on its text.
  */
 public final class HttpErrors {
     private HttpErrors() {}
 
-    /** The answer to a request that failed as a call would. */
+    /** The response for a failed gRPC call. */
     public static HttpResponse answer(Status status) {
         return answer(
                 status.getCode(),
@@ -23,12 +23,12 @@ public final class HttpErrors {
                         status.getDescription(), status.getCode().name()));
     }
 
-    /** The answer to a request that failed. */
+    /** The response for a gRPC code and a message. */
     public static HttpResponse answer(Status.Code code, String message) {
         return answer(HttpStatus.valueOf(statusOf(code)), code, message);
     }
 
-    /** The same with a status that says more than the code. */
+    /** An error response with an HTTP status that is more specific than the gRPC code. */
     public static HttpResponse answer(HttpStatus status, Status.Code code, String message) {
         String text = quoted(message);
         return HttpResponse.of(
@@ -37,17 +37,17 @@ public final class HttpErrors {
                 "{\"error\":" + text + ",\"message\":" + text + ",\"code\":" + code.value() + "}");
     }
 
-    /** The answer to a request whose path takes another method. */
+    /** The response to a request with the wrong HTTP method. */
     public static HttpResponse notAllowed(HttpMethod expected) {
         return answer(HttpStatus.METHOD_NOT_ALLOWED, Status.Code.UNIMPLEMENTED, "method (expected: " + expected + ")");
     }
 
-    /** A text as a JSON string. */
+    /** Encodes a string as a JSON string literal. */
     public static String quoted(String text) {
         return TextNode.valueOf(text).toString();
     }
 
-    /** The HTTP status for a code. */
+    /** The HTTP status for a gRPC code. */
     public static int statusOf(Status.Code code) {
         return switch (code) {
             case OK -> 200;

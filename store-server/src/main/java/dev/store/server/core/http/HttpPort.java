@@ -29,12 +29,14 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What a node answers over HTTP, on Armeria. Without a port that opens, none of Armeria's classes is loaded. */
+/**
+ * Configures and starts a node's HTTP server, which runs on Armeria. No Armeria class is loaded until a server starts.
+ */
 public final class HttpPort {
-    /** A request of the gRPC port in JSON: base64 takes four characters for three bytes. */
+    /** Fits the largest gRPC request as JSON, where Base64 takes four characters for three bytes. */
     private static final int MAX_REQUEST_BYTES = 4 << 20;
 
-    /** A key of the longest kind takes three characters for each byte in a path. */
+    /** Fits the longest key in a path, where percent-encoding takes three characters per byte. */
     private static final int MAX_LINE_BYTES = 4 * Limits.KEY_BYTES;
 
     /** The scheme and authority of a request target in absolute form, which a server must accept (RFC 9112, 3.2.2). */
@@ -42,7 +44,7 @@ public final class HttpPort {
 
     private static final int MAX_CONNECTIONS = 10_000;
 
-    /** They write large answers, and hold them meanwhile; Armeria would have 200. */
+    /** The threads that build large responses, each holding one in memory. Armeria's default is 200. */
     private static final int WRITING_THREADS = 4;
 
     private static final Duration IDLE = Duration.ofMinutes(2);
@@ -53,17 +55,17 @@ public final class HttpPort {
     private final BooleanSupplier ready;
     private final @Nullable NodeTls tls;
 
-    /** A port without encryption. */
+    /** Creates a port without TLS. */
     public HttpPort(GrpcPort grpc, BooleanSupplier ready) {
         this(grpc, ready, null);
     }
 
     /**
-     * A port without routes but {@code /health}.
+     * Creates a port whose only route is {@code /health}.
      *
-     * @param grpc has the services that guests call
-     * @param ready whether the node is ready for linearizable calls
-     * @param tls null without encryption
+     * @param grpc the services that protocol adapters call
+     * @param ready whether the node can serve linearizable requests
+     * @param tls null if TLS is off
      */
     public HttpPort(GrpcPort grpc, BooleanSupplier ready, @Nullable NodeTls tls) {
         this.grpc = grpc;
@@ -71,13 +73,13 @@ public final class HttpPort {
         this.tls = tls;
     }
 
-    /** Adds an interface. */
+    /** Adds a protocol adapter. */
     public HttpPort add(Guest guest) {
         guests.add(guest);
         return this;
     }
 
-    /** Has something done around all that is served. */
+    /** Adds a decorator around all routes. */
     public void decorate(UnaryOperator<HttpService> around) {
         decorators.add(around);
     }
@@ -85,7 +87,7 @@ public final class HttpPort {
     /**
      * Opens the port.
      *
-     * @throws IOException if the address cannot be listened on
+     * @throws IOException if the address cannot be bound
      */
     public HttpServer start(Endpoint listen) throws IOException {
         ServerBuilder builder = Server.builder().childChannelPipelineCustomizer(pipeline -> {
@@ -131,7 +133,8 @@ public final class HttpPort {
                 .idleTimeout(IDLE)
                 .gracefulShutdownTimeout(Duration.ZERO, HttpServer.END)
                 .disableServerHeader()
-                // Nobody reads them: one without members keeps nothing. In a shared one a second server would complain.
+                // Nothing reads Armeria's metrics, and an empty composite registry discards them. With a shared
+                // registry, a second server would log warnings.
                 .meterRegistry(new CompositeMeterRegistry());
         decorators.forEach(builder::decorator);
         builder.decorator(RequestMemory::new);
@@ -146,13 +149,16 @@ public final class HttpPort {
             calls.close();
             throw new IOException(
                     "http listen address " + listen.getHostString() + ":" + listen.getPort()
-                            + ": cannot be listened on: " + e.getCause(),
+                            + ": cannot listen: " + e.getCause(),
                     e);
         }
         return new HttpServer(server, accepting.listener(), calls);
     }
 
-    /** Armeria flushes the head of an answer by itself; a write to a socket is a seventh of what a small answer costs. */
+    /**
+     * Consolidates flushes. Armeria flushes response headers separately, and one socket write is a seventh of the cost
+     * of a small response.
+     */
     private static void flushTogether(ChannelPipeline handlers) {
         handlers.replace(
                 FlushConsolidationHandler.class,
@@ -164,7 +170,7 @@ public final class HttpPort {
         handlers.addAfter(handlers.context(FlushConsolidationHandler.class).name(), null, new Http1Detector());
     }
 
-    /** As etcd tells it. */
+    /** The health endpoint, in etcd's format. */
     private HttpService health() {
         return (context, request) -> {
             if (request.method() != HttpMethod.GET) {

@@ -9,11 +9,11 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An HTTP port that is open. */
+/** A running HTTP server. */
 public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
 
-    /** Longest time that requests under way have to end. */
+    /** How long requests in flight may take to finish at shutdown. */
     static final Duration END = Duration.ofSeconds(2);
 
     private final Server server;
@@ -26,12 +26,12 @@ public final class HttpServer implements AutoCloseable {
         this.calls = calls;
     }
 
-    /** The port that is open. */
+    /** The bound port number. */
     public int port() {
         return server.activeLocalPort();
     }
 
-    /** What accepts its connections. */
+    /** The channel that accepts its connections. */
     Channel listener() {
         return listener;
     }
@@ -41,7 +41,7 @@ public final class HttpServer implements AutoCloseable {
         try {
             server.stop().get(2 * END.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("the HTTP port did not end in good order: {}", e.toString());
+            LOG.warn("the HTTP server did not shut down cleanly: {}", e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

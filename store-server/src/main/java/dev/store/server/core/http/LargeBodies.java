@@ -19,33 +19,41 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * The memory of large answers over HTTP. One takes several times its size while it is gathered and written, so requests take turns
- * for that; then it counts in the {@link AnswerMemory} until the caller has read it. Who has to wait holds nothing meanwhile: what
- * it had gathered is dropped, and gathered again when its turn has come.
+ * Bounds the memory of large HTTP responses.
+ *
+ * <p>A response takes several times its size while it is being built and serialized, so a request needs a permit for
+ * that phase. Afterwards the response counts against the {@link AnswerMemory} until the client has read it. A request
+ * holds no data while it waits: its partial result is dropped, and built again once it has a permit.
  */
 public final class LargeBodies {
-    /** From here on an answer is large. */
+    /** Responses of at least this size are large. */
     public static final int BYTES = 64 << 10;
 
-    /** Less than the 10 s after which Armeria answers by itself. */
+    /** Shorter than the 10 s after which Armeria sends its own timeout response. */
     private static final Duration PATIENCE = Duration.ofSeconds(8);
 
-    /** The largest answer takes about half of this heap while it is made. All nodes of a process share its memory. */
+    /**
+     * One permit per 512 MiB of heap, because building the largest response takes about half of that. All nodes in a
+     * process share the permits.
+     */
     private static final Turns TURNS =
             new Turns((int) Math.max(1, Runtime.getRuntime().maxMemory() / (512L << 20)));
 
     private LargeBodies() {}
 
-    /** Ends what is gathered for a request whose turn it is not. */
+    /** Aborts building a response for a request that has no permit. */
     private static final class NotNow extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         NotNow() {
-            super("not its turn", null, false, false);
+            super("no permit", null, false, false);
         }
     }
 
-    /** Runs what reads an answer, and once more in its turn if it {@linkplain #need needs} one that is not to be had at once. */
+    /**
+     * Builds a response. If it {@linkplain #need needs} a permit and none is free, waits for one and builds the
+     * response again.
+     */
     public static <T> CompletableFuture<T> gather(ServiceRequestContext request, Supplier<CompletableFuture<T>> read) {
         return read.get()
                 .exceptionallyCompose(failure -> GrpcErrors.unwrap(failure) instanceof NotNow
@@ -53,20 +61,26 @@ public final class LargeBodies {
                         : failed(request, failure));
     }
 
-    /** Runs what reads an answer only in its turn: for one that comes in one piece, of which nobody knows before how large it is. */
+    /**
+     * Waits for a permit, then builds a response. Use it when the data arrives in one piece whose size is not known in
+     * advance.
+     */
     public static <T> CompletableFuture<T> inTurn(ServiceRequestContext request, Supplier<CompletableFuture<T>> read) {
         return turn(request)
                 .thenComposeAsync(come -> read.get(), request.eventLoop())
                 .exceptionallyCompose(failure -> failed(request, failure));
     }
 
-    /** Its turn ends now, not when its caller has read of the failure. */
+    /** Releases the permit now, without waiting until the client has read the error. */
     private static <T> CompletableFuture<T> failed(ServiceRequestContext request, Throwable failure) {
         TURNS.leave(request);
         return CompletableFuture.failedFuture(failure);
     }
 
-    /** Says, within {@link #gather}, that the answer will have at least so many bytes; what it throws must get through to there. */
+    /**
+     * Declares, inside {@link #gather}, that the response will have at least this many bytes. An exception that it
+     * throws must propagate to that method.
+     */
     public static void need(ServiceRequestContext request, long bytes) {
         if (bytes < BYTES || TURNS.isHeldBy(request)) {
             return;
@@ -91,15 +105,15 @@ public final class LargeBodies {
     private static StoreException tooMany() {
         return new StoreException(
                 ErrorCode.OVERLOADED,
-                "large answers: others were made for " + PATIENCE.toSeconds()
-                        + " s (expected: fewer at once; ask again, or for less at a time)");
+                "large responses: waited for other requests for " + PATIENCE.toSeconds()
+                        + " s (expected: fewer concurrent large requests; retry, or request less data at a time)");
     }
 
     private static void leaveInTheEnd(ServiceRequestContext request) {
         var unused = request.log().whenComplete().thenRun(() -> TURNS.leave(request));
     }
 
-    /** The answer to a request that has succeeded, see {@link #send(ServiceRequestContext, ResponseHeaders, HttpData)}. */
+    /** Builds a response with status 200, see {@link #send(ServiceRequestContext, ResponseHeaders, HttpData)}. */
     public static HttpResponse send(ServiceRequestContext request, MediaType type, HttpData body) {
         return send(
                 request,
@@ -107,18 +121,19 @@ public final class LargeBodies {
                 body);
     }
 
-    /** The answer to a request, whose turn ends with it. */
+    /** Builds a response, charges it to the memory budget, and releases the request's permit. */
     public static HttpResponse send(ServiceRequestContext request, ResponseHeaders headers, HttpData body) {
         hold(request, body.length());
         return HttpResponse.of(headers, body);
     }
 
-    /** The same for who writes an answer of so many bytes by itself. */
+    /** Charges the memory budget and releases the permit, for a route that writes its response itself. */
     public static void hold(ServiceRequestContext request, int bytes) {
         if (bytes >= BYTES) {
             AnswerMemory memory = AnswerMemory.ofProcess();
             AnswerMemory.Held held = memory.hold(bytes, () -> cutOff(request));
-            // A response is complete as soon as the connection's buffer has it; the log when that is written.
+            // A response completes as soon as it is in the connection's buffer. The request log completes only when
+            // that buffer has been written.
             var unused = request.log().whenComplete().thenRun(() -> memory.release(held));
         }
         TURNS.leave(request);
@@ -126,7 +141,7 @@ public final class LargeBodies {
 
     private static void cutOff(ServiceRequestContext request) {
         Channel connection = Origin.connection(request);
-        // Past the server's handlers, which would first wait for the answers to be written.
+        // Bypass the server's handlers, which would first wait for the responses to be written.
         ChannelHandlerContext first = connection.pipeline().firstContext();
         var unused = first == null ? connection.close() : first.close();
     }

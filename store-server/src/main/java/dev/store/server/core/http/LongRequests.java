@@ -13,11 +13,11 @@ import org.reactivestreams.Subscriber;
 import org.reactivestreams.Subscription;
 
 /**
- * Tells those who send too much that it is too much. Most clients listen only when they have sent everything, and a connection
- * that ends before takes the answer with it; so what they send is taken, and dropped.
+ * Rejects oversized requests with status 413. Most clients read the response only after they have sent the whole
+ * request, and would miss it if the connection closed earlier. The body is therefore read and discarded.
  */
 final class LongRequests extends SimpleDecoratingHttpService {
-    /** Who sends more than this finds the connection closed; the port is to refuse it. */
+    /** The server must close the connection of a client that sends more than this. */
     static final long MOST_DROPPED_BYTES = 64L << 20;
 
     private final long mostBytes;
@@ -31,7 +31,7 @@ final class LongRequests extends SimpleDecoratingHttpService {
     public HttpResponse serve(ServiceRequestContext context, HttpRequest request) throws Exception {
         long length = request.headers().contentLength();
         if (length <= mostBytes) {
-            // Some do not say how long it will be.
+            // Also limits requests without a Content-Length.
             context.setMaxRequestLength(mostBytes);
             return unwrap().serve(context, request);
         }
@@ -58,12 +58,12 @@ final class LongRequests extends SimpleDecoratingHttpService {
 
         @Override
         public void onError(Throwable failure) {
-            // The caller has gone.
+            // The client has disconnected.
         }
 
         @Override
         public void onComplete() {
-            // Answered by whoever waits for the end of the request.
+            // The response is sent by the callback that waits for the end of the request.
         }
     }
 }

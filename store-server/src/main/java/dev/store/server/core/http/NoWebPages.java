@@ -9,8 +9,9 @@ import com.linecorp.armeria.server.SimpleDecoratingHttpService;
 import io.grpc.Status;
 
 /**
- * Refuses requests that a web page makes. Some ports are open without anybody's asking, also on machines where people
- * browse, and any page can have its reader's browser post to a port of his machine; browsers say so in {@code Origin}.
+ * Rejects requests that web pages make, which browsers mark with an {@code Origin} header. This prevents cross-site
+ * request forgery: the default ports are open without any configuration, including on developers' machines, and any
+ * page can make a browser post to a local port.
  */
 final class NoWebPages extends SimpleDecoratingHttpService {
     NoWebPages(HttpService guarded) {
@@ -25,6 +26,6 @@ final class NoWebPages extends SimpleDecoratingHttpService {
         }
         return HttpErrors.answer(
                 Status.Code.PERMISSION_DENIED,
-                "origin: \"" + origin + "\" (expected: none; web pages may use the port of http.listen)");
+                "origin: \"" + origin + "\" (expected: no Origin header; web pages may use only the port of http.listen)");
     }
 }

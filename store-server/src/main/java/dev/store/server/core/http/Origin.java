@@ -10,23 +10,23 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is at the far end of a connection. Armeria, behind what encrypts, sees no certificates.
+ * The client of an HTTP connection. Armeria runs behind the TLS handler, and does not see certificates itself.
  *
- * @param address its IP address
- * @param certificateName whom its certificate vouches for; null if it has shown none
+ * @param address the client's IP address
+ * @param certificateName its encoded client certificate; null if it presented none
  * @param encrypted whether the connection uses TLS
  */
 record Origin(String address, @Nullable String certificateName, boolean encrypted) {
     private static final AttributeKey<Origin> KNOWN = AttributeKey.valueOf("store-origin");
 
-    /** That of a request; found out once for all of its connection. */
+    /** Returns the client of a request. The result is cached per connection. */
     static Origin of(ServiceRequestContext request) {
         Channel connection = connection(request);
         Attribute<Origin> known = connection.attr(KNOWN);
         Origin origin = known.get();
         if (origin == null) {
             String address = request.remoteAddress().getAddress().getHostAddress();
-            // The zone of an address names a network card of this machine.
+            // The zone of an IPv6 address only names a network interface of this machine.
             int zone = address.indexOf('%');
             origin = new Origin(
                     zone < 0 ? address : address.substring(0, zone),
@@ -37,7 +37,7 @@ record Origin(String address, @Nullable String certificateName, boolean encrypte
         return origin;
     }
 
-    /** What a request came by. */
+    /** The connection on which a request arrived. */
     static Channel connection(ServiceRequestContext request) {
         return Objects.requireNonNull(request.log().partial().channel(), "connection");
     }

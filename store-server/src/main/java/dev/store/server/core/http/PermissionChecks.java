@@ -15,8 +15,8 @@ import io.grpc.MethodDescriptor;
 import io.netty.util.AttributeKey;
 
 /**
- * Makes HTTP routes fail closed. A route may answer with success only after a permission was checked for the request, by a call
- * through {@link Calls}, or after it has declared the request public.
+ * Makes HTTP routes fail closed. A route may respond with success only after a permission was checked for the request,
+ * by a call through {@link Calls}, or after it has declared the request public.
  */
 public final class PermissionChecks {
     private static final AttributeKey<Boolean> CHECKED = AttributeKey.valueOf(PermissionChecks.class, "checked");
@@ -44,7 +44,7 @@ public final class PermissionChecks {
         };
     }
 
-    /** The response, or status 403 in place of a success that no check has preceded. */
+    /** Returns the response, but replaces a success with status 403 if no permission was checked. */
     static HttpResponse requireCheck(Calls calls, ServiceRequestContext request, HttpResponse response) {
         if (calls.gate().table().mode() == AccessMode.ACCESS_MODE_OFF || request.hasAttr(CHECKED)) {
             return response;

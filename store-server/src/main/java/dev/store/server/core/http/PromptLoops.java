@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thread for the connections of a port. Armeria ends it by the call without arguments, after which Netty waits for two
- * seconds in which nobody comes; a port that is closed has nobody to wait for, and each stop of a node would take longer.
+ * A single-threaded event loop group that shuts down without a quiet period. Armeria calls {@code shutdownGracefully()}
+ * without arguments, and Netty would then wait for two idle seconds, which would delay every shutdown of a node.
  */
 final class PromptLoops extends MultiThreadIoEventLoopGroup {
     private volatile @Nullable Channel listener;
@@ -25,7 +25,7 @@ final class PromptLoops extends MultiThreadIoEventLoopGroup {
         super(1, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
     }
 
-    /** The channel that accepts connections here, once the server has started. */
+    /** The listening channel. Available once the server has started. */
     Channel listener() {
         return Objects.requireNonNull(listener, "listener");
     }
@@ -38,8 +38,8 @@ final class PromptLoops extends MultiThreadIoEventLoopGroup {
         if (!HttpHandover.hasBrought(channel)) {
             return super.register(channel);
         }
-        // The server has just given it a handler, which is added on the loop that it comes from. That must be over
-        // first.
+        // The server has just added a handler, which is installed on the connection's previous event loop. That must
+        // finish first.
         ChannelPromise registered = channel.newPromise();
         channel.eventLoop().execute(() -> super.register(channel).addListener(new PromiseNotifier<>(registered)));
         return registered;

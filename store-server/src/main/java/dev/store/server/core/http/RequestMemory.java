@@ -13,17 +13,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.reactivestreams.Publisher;
 
 /**
- * Bounds the bodies of all requests under way together. They are counted as they arrive, so that who only announces one takes
- * nothing from others.
+ * Bounds the total size of all request bodies in flight. Bytes are counted as they arrive, so a client that only
+ * announces a large body takes no memory from others.
  */
 final class RequestMemory extends SimpleDecoratingHttpService {
-    /** Shorter bodies are not counted: all that {@link Routes} lets in have 40 MB together. */
+    /** Smaller bodies are not counted. With the request limit of {@link Routes}, they total at most 40 MB. */
     private static final int COUNTED_BYTES = 4 << 10;
 
-    /** Room for the longest request, whatever the heap. */
+    /** Always large enough for the largest request, however small the heap is. */
     static final long MAX_BYTES = Math.max(8 << 20, Runtime.getRuntime().maxMemory() / 16);
 
-    /** All ports of a process share its memory. */
+    /** All ports of a process share the budget. */
     private static final AtomicLong HELD = new AtomicLong();
 
     RequestMemory(HttpService guarded) {
@@ -46,8 +46,8 @@ final class RequestMemory extends SimpleDecoratingHttpService {
             body.add(part.length());
             RequestTimeouts.bodyAdvanced(context);
         });
-        // As a plain publisher: to aggregate one of its own streams, Armeria collects all parts first and shows them
-        // afterwards.
+        // Wrap it as a plain publisher. When Armeria aggregates one of its own streams, it collects all parts before
+        // any of them is observed.
         Publisher<HttpObject> parts = reader -> seen.subscribe(reader, context.eventLoop());
         HttpRequest counted = HttpRequest.of(request.headers(), parts);
         context.updateRequest(counted);
@@ -57,7 +57,7 @@ final class RequestMemory extends SimpleDecoratingHttpService {
                         : HttpResponse.ofFailure(failure));
     }
 
-    /** What has come of one. */
+    /** The bytes received so far for one request. */
     private static final class Body {
         private long bytes;
         private boolean over;
@@ -68,11 +68,11 @@ final class RequestMemory extends SimpleDecoratingHttpService {
             }
             bytes += more;
             if (HELD.addAndGet(more) > MAX_BYTES) {
-                // At once, so that the others get through.
+                // Release immediately, so that other requests can proceed.
                 release();
                 throw new StoreException(
                         ErrorCode.OVERLOADED,
-                        "requests under way: more than " + MAX_BYTES + " bytes (expected: less; send it again later)");
+                        "requests in flight: more than " + MAX_BYTES + " bytes (expected: less; retry later)");
             }
         }
 

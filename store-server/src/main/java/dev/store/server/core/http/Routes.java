@@ -14,9 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The table of what a port answers, by path. What holds for all answers is done here. */
+/**
+ * The routing table of an HTTP server. It also applies what all routes share: the request limit, Basic authentication,
+ * the fail-closed permission check and common headers.
+ */
 public final class Routes {
-    /** As many as there can be without HTTP/2, where each has a connection. */
+    /** Equals the connection limit, which is also the most requests that HTTP/1 clients can have in flight. */
     static final int MAX_UNDER_WAY = 10_000;
 
     private final ServerBuilder server;
@@ -31,7 +34,7 @@ public final class Routes {
         logins = new BasicLogins(calls.gate(), calls);
     }
 
-    /** Adds one path, for who has a right to something of the cluster. */
+    /** Adds a path that needs a cluster-wide permission. */
     public Routes add(String path, AccessKind kind, AccessAction action, HttpService service) {
         Demand demand = Demand.of(kind, action);
         return add(
@@ -79,7 +82,7 @@ public final class Routes {
         return this;
     }
 
-    /** Answers whatever has no route; to be called last. */
+    /** Adds the 404 response for all other paths. Call it last. */
     void close() {
         HttpService nowhere = (context, request) -> HttpErrors.answer(
                 Status.Code.NOT_FOUND,
@@ -89,13 +92,13 @@ public final class Routes {
 
     private HttpResponse guard(HttpService service, ServiceRequestContext context, HttpRequest request)
             throws Exception {
-        // What a browser is shown is what it is said to be.
+        // Stop browsers from guessing the content type.
         context.mutateAdditionalResponseHeaders(headers -> headers.set("x-content-type-options", "nosniff"));
         if (underWay.incrementAndGet() > MAX_UNDER_WAY) {
             underWay.decrementAndGet();
             return HttpErrors.answer(
                     Status.Code.RESOURCE_EXHAUSTED,
-                    "calls under way: more than " + MAX_UNDER_WAY + " (expected: at most " + MAX_UNDER_WAY + ")");
+                    "calls in flight: more than " + MAX_UNDER_WAY + " (expected: at most " + MAX_UNDER_WAY + ")");
         }
         var unused = context.log().whenComplete().thenRun(underWay::decrementAndGet);
         String credentials = BasicLogins.credentials(request);

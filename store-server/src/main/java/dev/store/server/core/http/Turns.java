@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Lets a few do something at a time, and the others wait in order. */
+/** An asynchronous FIFO semaphore whose permits are held by owner objects. */
 final class Turns {
     private final int most;
 
@@ -25,7 +25,7 @@ final class Turns {
         return holders.contains(who);
     }
 
-    /** Takes a turn if nobody has to be waited for. */
+    /** Acquires a permit if one is free, without waiting. */
     synchronized boolean take(Object who) {
         if (holders.size() < most) {
             holders.add(who);
@@ -33,14 +33,14 @@ final class Turns {
         return holders.contains(who);
     }
 
-    /** Completes when it is somebody's turn, which is his until he {@linkplain #leave leaves}. */
+    /** Completes when the owner has a permit, which it holds until it {@linkplain #leave releases} it. */
     synchronized CompletableFuture<Void> await(Object who) {
         return take(who)
                 ? CompletableFuture.completedFuture(null)
                 : waiting.computeIfAbsent(who, next -> new CompletableFuture<>());
     }
 
-    /** Ends a turn, or the wait for it. */
+    /** Releases the owner's permit, or cancels its wait. */
     void leave(Object who) {
         CompletableFuture<Void> givenUp;
         CompletableFuture<Void> next = null;
@@ -56,7 +56,7 @@ final class Turns {
             }
         }
         if (givenUp != null) {
-            givenUp.completeExceptionally(new StoreException(ErrorCode.CANCELED, "the caller has gone"));
+            givenUp.completeExceptionally(new StoreException(ErrorCode.CANCELED, "the client has disconnected"));
         }
         if (next != null) {
             next.complete(null);

@@ -4,9 +4,12 @@ import com.linecorp.armeria.common.ExchangeType;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.RoutingContext;
 
-/** A service none of whose answers is a stream. Armeria then writes head and body together, which saves a system call. */
+/**
+ * An HTTP service that never streams its responses. Armeria then writes headers and body together, which saves a system
+ * call.
+ */
 public interface WholeAnswers extends HttpService {
-    /** Requests stay streams: their length is limited only when they have been routed, see {@link LongRequests}. */
+    /** Requests are still streamed, because their length is limited only after routing, see {@link LongRequests}. */
     @Override
     default ExchangeType exchangeType(RoutingContext request) {
         return ExchangeType.REQUEST_STREAMING;

@@ -1,6 +1,6 @@
 /**
- * The HTTP port: one table of routes, with the same limits, errors and headers for all. Who answers there owns nothing, and
- * makes the calls that gRPC clients make, in this process.
+ * The HTTP server: one routing table, with the same limits, errors and headers for all routes. Protocol adapters add
+ * routes, which make in-process calls to the gRPC services.
  */
 @NullMarked
 package dev.store.server.core.http;

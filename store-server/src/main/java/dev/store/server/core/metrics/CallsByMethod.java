@@ -3,7 +3,7 @@ package dev.store.server.core.metrics;
 import dev.store.server.core.grpc.CallFigures;
 import io.grpc.Status;
 
-/** The calls that came to the node, over whichever interface. */
+/** Exports the per-method call metrics of all interfaces. */
 final class CallsByMethod implements Measured {
     private final CallFigures calls;
 
@@ -20,7 +20,7 @@ final class CallsByMethod implements Measured {
                 if (count > 0) {
                     figures.counter(
                             "store_calls",
-                            "Calls that have ended.",
+                            "Completed calls.",
                             count,
                             "service",
                             each.service(),
@@ -33,7 +33,7 @@ final class CallsByMethod implements Measured {
             if (!each.isStream()) {
                 figures.histogram(
                         "store_call_seconds",
-                        "How long calls with one answer took.",
+                        "Duration of unary calls.",
                         ranges,
                         each.lasted(),
                         each.seconds(),

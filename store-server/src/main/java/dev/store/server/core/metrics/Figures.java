@@ -21,8 +21,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The figures of one moment. A name is used with the same help and the same names of labels each time. Values of labels are of a
- * few kinds that are known beforehand: never names of keys, services or users.
+ * Collects the metrics of one scrape. A metric name must always be used with the same help text and label names. Label
+ * values must have low, known cardinality: never use names of keys, services or users.
  */
 public final class Figures {
     private final Map<String, GaugeSnapshot.Builder> gauges = new LinkedHashMap<>();
@@ -34,9 +34,9 @@ public final class Figures {
     Figures() {}
 
     /**
-     * Adds a value that goes up and down.
+     * Adds a gauge.
      *
-     * @param labels names and values by turns
+     * @param labels alternating label names and values
      */
     public Figures gauge(String name, String help, double value, String... labels) {
         gauges.computeIfAbsent(name, first -> GaugeSnapshot.builder().name(name).help(help))
@@ -47,20 +47,20 @@ public final class Figures {
         return this;
     }
 
-    /** The same for a whole number. */
+    /** Adds a gauge with an integer value. */
     public Figures gauge(String name, String help, long value, String... labels) {
         return gauge(name, help, (double) value, labels);
     }
 
-    /** The same for what is so or not. */
+    /** Adds a gauge that is 1 for true and 0 for false. */
     public Figures gauge(String name, String help, boolean value, String... labels) {
         return gauge(name, help, value ? 1L : 0, labels);
     }
 
     /**
-     * Adds words about the node as labels.
+     * Adds an info metric, whose data is in its labels.
      *
-     * @param name without {@code _info}, which is added
+     * @param name without the suffix {@code _info}, which is added
      */
     Figures info(String name, String help, String... labels) {
         others.metricSnapshot(InfoSnapshot.builder()
@@ -74,9 +74,9 @@ public final class Figures {
     }
 
     /**
-     * Adds a value that only rises.
+     * Adds a counter.
      *
-     * @param name without {@code _total}, which is added
+     * @param name without the suffix {@code _total}, which is added
      */
     public Figures counter(String name, String help, long value, String... labels) {
         counters.computeIfAbsent(
@@ -89,11 +89,11 @@ public final class Figures {
     }
 
     /**
-     * Adds values that were counted by their size.
+     * Adds a histogram.
      *
-     * @param ends upper ends of the ranges, the last of which is infinite
-     * @param counts how many values lie in each range
-     * @param sum of all values
+     * @param ends the upper bounds of the buckets, the last of which is infinite
+     * @param counts the number of values in each bucket
+     * @param sum the sum of all values
      */
     Figures histogram(String name, String help, double[] ends, long[] counts, double sum, String... labels) {
         histograms
@@ -107,19 +107,19 @@ public final class Figures {
         return this;
     }
 
-    /** Adds what the library knows of the process. */
+    /** Adds metrics that the Prometheus library has collected. */
     void add(MetricSnapshots known) {
         for (MetricSnapshot each : known) {
             others.metricSnapshot(each);
         }
     }
 
-    /** Adds lines that are in Prometheus' text form already, with names that nothing else has. */
+    /** Adds lines that are already in the Prometheus text format. Their metric names must not be used elsewhere. */
     public void asWritten(String lines) {
         written.append(lines);
     }
 
-    /** All in Prometheus' text form. */
+    /** Renders all metrics in the Prometheus text format. */
     byte[] text() {
         gauges.values().forEach(each -> others.metricSnapshot(each.build()));
         counters.values().forEach(each -> others.metricSnapshot(each.build()));

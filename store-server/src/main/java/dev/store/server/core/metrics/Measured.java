@@ -1,8 +1,8 @@
 package dev.store.server.core.metrics;
 
-/** Something that has figures. */
+/** A source of Prometheus metrics. */
 @FunctionalInterface
 public interface Measured {
-    /** Adds the figures of this moment. Runs beside the event loops; may look at much, but must not wait. */
+    /** Adds the current metrics. It runs off the event loops, so it may scan a lot of memory, but it must not block. */
     void measure(Figures figures);
 }

@@ -12,7 +12,7 @@ import dev.store.server.core.grpc.NodeFigures;
 import java.util.List;
 import java.util.Locale;
 
-/** The member as its status tells it: its place in the cluster, its log, its storage and its memory. */
+/** Exports the metrics in a member's status: Raft role, log, storage, memory and watches. */
 final class MemberFigures implements Measured {
     private static final List<MemberRole> ROLES = List.of(
             MemberRole.MEMBER_ROLE_LEADER,
@@ -30,18 +30,18 @@ final class MemberFigures implements Measured {
 
     @Override
     public void measure(Figures figures) {
-        // Of this member, so it is there at once.
+        // The status is local, so the future is already complete.
         StatusResponse status = node.complete(replica.localCalls().status().join());
         ReplicaInfo info = replica.info();
-        figures.info("store_build", "Version of the program.", "version", status.getVersion());
-        figures.gauge("store_problems", "How many things `store status` says are wrong.", status.getProblemsCount());
+        figures.info("store_build", "Version of the server.", "version", status.getVersion());
+        figures.gauge("store_problems", "Number of problems that `store status` reports.", status.getProblemsCount());
         cluster(figures, status, info);
         log(figures, status.getLog());
         storage(figures, status.getStorage());
         memory(figures, status.getMemoryList());
         watches(figures, replica.watchHub().figures());
-        figures.gauge("store_leases", "Leases that exist.", status.getLeases());
-        figures.gauge("store_revision", "Newest revision.", info.revision());
+        figures.gauge("store_leases", "Number of leases.", status.getLeases());
+        figures.gauge("store_revision", "Current revision.", info.revision());
     }
 
     private static void cluster(Figures figures, StatusResponse status, ReplicaInfo info) {
@@ -49,17 +49,17 @@ final class MemberFigures implements Measured {
             String name = role.name().replace("MEMBER_ROLE_", "").toLowerCase(Locale.ROOT);
             figures.gauge(
                     "store_raft_role",
-                    "Role of this member: 1 for the one it has.",
+                    "Raft role of this member: 1 for the current role, 0 for the others.",
                     status.getRole() == role,
                     "role",
                     name);
         }
         figures.gauge("store_ready", "Whether a leader is known and this member keeps up with it.", info.ready());
         figures.gauge("store_raft_has_leader", "Whether a leader is known.", info.leader() != null);
-        figures.gauge("store_raft_term", "Present term. Each election begins one.", info.term());
+        figures.gauge("store_raft_term", "Current Raft term. Each election starts a new one.", info.term());
         figures.gauge(
                 "store_raft_voters",
-                "Members with a vote.",
+                "Number of voting members.",
                 info.members().stream().filter(member -> !member.learner()).count());
     }
 
@@ -84,15 +84,15 @@ final class MemberFigures implements Measured {
 
     private static void storage(Figures figures, StorageFigures storage) {
         figures.gauge("store_storage_bytes", "Size of the storage on disk.", storage.getDbSizeBytes());
-        figures.gauge("store_storage_live_bytes", "Size of what is not deleted, by estimate.", storage.getLiveBytes());
-        figures.gauge("store_storage_keys", "Number of keys, by estimate.", storage.getEstimatedKeys());
-        figures.gauge("store_storage_free_bytes", "Free on the disk of the data folder.", storage.getFreeBytes());
-        figures.gauge("store_storage_full", "Whether nothing is stored until there is room.", storage.getFull());
+        figures.gauge("store_storage_live_bytes", "Estimated size of the live data.", storage.getLiveBytes());
+        figures.gauge("store_storage_keys", "Estimated number of keys.", storage.getEstimatedKeys());
+        figures.gauge("store_storage_free_bytes", "Free space on the disk of the data directory.", storage.getFreeBytes());
+        figures.gauge("store_storage_full", "Whether writes are rejected because the storage is full.", storage.getFull());
         figures.gauge(
-                "store_compacted_revision", "History before this revision is forgotten.", storage.getCompactRevision());
+                "store_compacted_revision", "Revision before which the history is compacted.", storage.getCompactRevision());
         figures.gauge(
                 "store_physically_compacted_revision",
-                "What was forgotten up to this revision takes no more room.",
+                "Revision up to which compacted history has been deleted from storage.",
                 storage.getPhysicallyCompactedRevision());
     }
 
@@ -100,13 +100,13 @@ final class MemberFigures implements Measured {
         for (MemoryShare share : shares) {
             figures.gauge(
                     "store_memory_held_bytes",
-                    "Memory taken, by what it is for.",
+                    "Memory in use, by budget.",
                     share.getHeldBytes(),
                     "of",
                     share.getOf());
             figures.gauge(
                     "store_memory_max_bytes",
-                    "Memory from which on nothing is added.",
+                    "Limit of each memory budget.",
                     share.getMaxBytes(),
                     "of",
                     share.getOf());
@@ -114,13 +114,13 @@ final class MemberFigures implements Measured {
     }
 
     private static void watches(Figures figures, WatchFigures watches) {
-        figures.gauge("store_watches", "Watches that are open.", watches.watchers());
+        figures.gauge("store_watches", "Number of open watches.", watches.watchers());
         figures.gauge(
-                "store_watches_behind", "Watches that read history as they cannot be fed live.", watches.behind());
-        figures.gauge("store_watch_lag_revisions", "Most revisions that a watch is behind.", watches.maxLag());
+                "store_watches_behind", "Watches that are catching up from history.", watches.behind());
+        figures.gauge("store_watch_lag_revisions", "Largest lag of any watch, in revisions.", watches.maxLag());
         figures.gauge(
-                "store_watch_buffered_bytes", "What waits for callers of watches to read it.", watches.bufferedBytes());
+                "store_watch_buffered_bytes", "Bytes of events that watch clients have not read yet.", watches.bufferedBytes());
         figures.counter(
-                "store_watch_fell_behind", "How often a watch was too slow to be fed live.", watches.fellBehind());
+                "store_watch_fell_behind", "Times that a watch was too slow for live events and fell back to history.", watches.fellBehind());
     }
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code /metrics}, for Prometheus. Nothing that makes it is loaded before somebody asks. */
+/** Serves {@code /metrics} for Prometheus. The Prometheus library is not loaded before the first scrape. */
 public final class MetricsPage implements Guest {
     private static final Logger LOG = LoggerFactory.getLogger(MetricsPage.class);
     private static final MediaType TEXT = MediaType.parse("text/plain; version=0.0.4; charset=utf-8");
@@ -35,10 +35,10 @@ public final class MetricsPage implements Guest {
     private @Nullable CompletableFuture<byte[]> underWay;
 
     /**
-     * Makes the page.
+     * Creates the endpoint.
      *
-     * @param calls the calls that came
-     * @param more parts of this node that have figures too
+     * @param calls the gRPC call metrics
+     * @param more further metric sources of this node
      */
     public MetricsPage(Replica replica, NodeFigures node, CallFigures calls, Gate gate, List<Measured> more) {
         this.replica = replica;
@@ -60,8 +60,8 @@ public final class MetricsPage implements Guest {
     }
 
     /**
-     * Whoever asks while others wait is answered with them, so that many who ask at once cost as much as one. It has a thread of its
-     * own, as it is wanted most when all others are busy.
+     * Renders the metrics. Concurrent scrapes share one result, so they cost no more than one. Rendering has its own
+     * thread, because metrics matter most when all other threads are busy.
      */
     private synchronized CompletableFuture<byte[]> text() {
         if (underWay == null || underWay.isDone()) {
@@ -76,7 +76,7 @@ public final class MetricsPage implements Guest {
             parts().forEach(part -> part.measure(figures));
             return figures.text();
         } catch (RuntimeException | Error e) {
-            LOG.error("no figures for /metrics", e);
+            LOG.error("cannot collect the metrics for /metrics", e);
             throw e;
         }
     }

@@ -8,9 +8,9 @@ import io.prometheus.metrics.instrumentation.jvm.JvmThreadsMetrics;
 import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
-/** The process and its JVM, in the names that dashboards for Java know. */
+/** Exports process and JVM metrics, under the names that standard Java dashboards use. */
 final class ProcessFigures implements Measured {
-    /** Is among the lines for dashboards of etcd. */
+    /** This metric is exported with the etcd-compatible metrics instead. */
     private static final String TOLD_FOR_ETCD = "process_resident_memory_bytes";
 
     private final PrometheusRegistry registry = new PrometheusRegistry();

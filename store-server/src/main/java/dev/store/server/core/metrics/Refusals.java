@@ -5,7 +5,7 @@ import dev.store.raft.Caller;
 import dev.store.server.core.grpc.Gate;
 import java.util.concurrent.atomic.LongAdder;
 
-/** How many calls were refused for want of rights, or would have been if rights were enforced. */
+/** Counts the calls that were denied, or would have been denied if access control were enforced. */
 final class Refusals implements Measured, Gate.Observer {
     private final LongAdder refused = new LongAdder();
     private final LongAdder observed = new LongAdder();
@@ -18,7 +18,7 @@ final class Refusals implements Measured, Gate.Observer {
     @Override
     public void measure(Figures figures) {
         String name = "store_access_refusals";
-        String help = "Calls refused for want of rights; with enforced=\"false\" those that would have been.";
+        String help = "Calls denied by access control; enforced=\"false\" counts those that would have been denied.";
         figures.counter(name, help, refused.sum(), "enforced", "true");
         figures.counter(name, help, observed.sum(), "enforced", "false");
     }

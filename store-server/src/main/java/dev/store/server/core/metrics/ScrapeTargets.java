@@ -32,8 +32,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * {@code /sd/prometheus}: where Prometheus finds the instances of services, by its {@code http_sd_configs}. Also those that are
- * critical, unless it wants only the others: what is down is to be seen.
+ * Serves {@code /sd/prometheus}, the service instances as targets for Prometheus' {@code http_sd_configs}. Critical
+ * instances are included unless the request excludes them, so that Prometheus can show them as down.
  */
 public final class ScrapeTargets implements Guest {
     private static final String PATH = "/sd/prometheus";
@@ -60,7 +60,7 @@ public final class ScrapeTargets implements Guest {
         if (!Set.of("true", "false", "").contains(passing)) {
             return invalid("passing: " + passing + " (expected: true or false)");
         }
-        // Made in the name of who asks, so that he sees what he may see.
+        // Call on behalf of the requester, so that its permissions apply.
         DiscoveryBlockingStub services = DiscoveryGrpc.newBlockingStub(store.by(context));
         return HttpResponse.of(LargeBodies.gather(
                         context,
@@ -88,7 +88,7 @@ public final class ScrapeTargets implements Guest {
         return LargeBodies.send(context, MediaType.JSON, json);
     }
 
-    /** In pages, as there may be more than one answer can hold. */
+    /** Reads page by page, because one response may not hold all instances. */
     private static List<InstanceState> instances(
             DiscoveryBlockingStub services, String namespace, String service, List<String> tags) {
         List<InstanceState> found = new ArrayList<>();

@@ -15,10 +15,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Instances as Prometheus' {@code http_sd} wants them: each a group with its address and, for relabeling, all that is known of it.
+ * Writes instances in Prometheus' {@code http_sd} format: one target group per instance, with its address and, for
+ * relabeling, all its attributes.
  *
- * <p>What an instance says in its metadata under {@code prometheus_port}, {@code prometheus_path} and {@code prometheus_scheme} is
- * where its figures are; else they are at its port named {@code metrics}, or its first one.
+ * <p>The metadata keys {@code prometheus_port}, {@code prometheus_path} and {@code prometheus_scheme} say where an
+ * instance serves its metrics. The default is its port named {@code metrics}, or else its first port.
  */
 final class TargetGroups {
     private static final String META = "__meta_store_";
@@ -37,7 +38,9 @@ final class TargetGroups {
         }
     }
 
-    /** @param passing leaves out the others */
+    /**
+     * @param passing whether to include only passing instances
+     */
     void add(List<InstanceState> instances, boolean passing) {
         try {
             for (InstanceState each : instances) {
@@ -98,7 +101,7 @@ final class TargetGroups {
     private Map<String, String> labels(InstanceState state) {
         Instance instance = state.getInstance();
         Map<String, String> labels = new TreeMap<>();
-        // First, so that what else has such a name counts.
+        // Metadata goes first, so that a built-in label with the same name overrides it.
         new TreeMap<>(instance.getMetadataMap())
                 .forEach(
                         (name, value) -> labels.put(META + "metadata_" + name.replaceAll("[^A-Za-z0-9_]", "_"), value));
@@ -114,7 +117,7 @@ final class TargetGroups {
         labels.put(META + "version", instance.getVersion());
         labels.put(META + "zone", instance.getZone());
         labels.put(META + "region", instance.getRegion());
-        // Between commas, so that a pattern finds a whole tag.
+        // Surrounded by commas, so that a regular expression can match a whole tag.
         labels.put(
                 META + "tags",
                 instance.getTagsCount() == 0 ? "" : "," + String.join(",", instance.getTagsList()) + ",");

@@ -1,4 +1,4 @@
-/** What the node tells Prometheus. */
+/** The Prometheus endpoints of a node: metrics and HTTP service discovery. */
 @NullMarked
 package dev.store.server.core.metrics;
 

@@ -17,20 +17,20 @@ import dev.store.server.settings.ServerSettings;
 import java.time.Duration;
 
 /**
- * What lies beneath all faces of a node.
+ * The shared components that a node gives to each of its modules.
  *
- * @param settings the settings of the node
- * @param replica the keyspace, and the member's place in the cluster
- * @param gate knows who may do what
- * @param accounts users, roles and tokens
- * @param quotas hold namespaces to their limits
- * @param headers makes headers of answers
- * @param reads reads of the keyspace
- * @param records the way to records, for faces that have views
- * @param members the other members
- * @param snapshots copies of the whole state
- * @param figures what the process knows of itself
- * @param threads where to run what does not end at once
+ * @param settings the node's settings
+ * @param replica the keyspace and the member's Raft state
+ * @param gate the authorizer
+ * @param accounts the users, roles and tokens
+ * @param quotas the namespace quotas
+ * @param headers builds response headers
+ * @param reads reads the keyspace
+ * @param records commits records and waits for views
+ * @param members the clients for calls to other members
+ * @param snapshots streams snapshots of the whole state
+ * @param figures adds process-level information to status responses
+ * @param threads the thread pools and the timer
  */
 public record Core(
         ServerSettings settings,

@@ -4,9 +4,10 @@ import dev.store.server.core.grpc.GrpcPort;
 import dev.store.server.core.http.HttpPort;
 
 /**
- * Where a face is reached. What it adds gets the limits, the errors and the figures of that port.
+ * The ports on which a module registers its services and routes. They get that port's limits, error handling and
+ * metrics.
  *
- * @param grpc for services of its own protocol, or of another one with a translator
- * @param http for what translates requests over HTTP into calls of these services
+ * @param grpc for gRPC services, of Store's API or of another protocol
+ * @param http for protocol adapters, which translate HTTP requests into calls of these services
  */
 public record Ports(GrpcPort grpc, HttpPort http) {}

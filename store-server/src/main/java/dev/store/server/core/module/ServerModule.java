@@ -9,8 +9,9 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * One way to see and change the keyspace: services, locks, the protocol of another system. A node has a list of them and treats
- * all alike: it calls the methods below in their order, the two that end something perhaps without the ones before.
+ * A feature of a node: a service such as discovery or locks, or a protocol adapter for another system. The node treats
+ * all its modules alike, and calls the methods in the order in which they are declared. {@link #stop} and
+ * {@link #close} may be called without the earlier methods.
  */
 public interface ServerModule {
     /** Whether the module runs on this node. A disabled module feeds no view and opens nothing: only {@link #close} is called. */
@@ -18,42 +19,45 @@ public interface ServerModule {
         return true;
     }
 
-    /** Views in memory that it answers from. They are fed from the first applied change on, before {@link #open}. */
+    /** The module's in-memory views. They are fed from the first applied change, before {@link #open} is called. */
     default List<RecordView> views() {
         return List.of();
     }
 
     /**
-     * Adds what it serves to the ports, which open afterwards, and starts its jobs.
+     * Registers the module's services and routes, and starts its jobs. The ports open afterwards.
      *
-     * @throws IOException if it cannot open a port of its own that somebody chose
+     * @throws IOException if the module cannot open an explicitly configured port of its own
      */
     void open(Core core, Ports ports) throws IOException;
 
-    /** What it holds of all clients together, the same on all members, beside its views. Asked for again and again. */
+    /**
+     * The memory that the module holds for replicated data, apart from its views. It is the same on all members. Called
+     * periodically.
+     */
     default List<MemoryUse> memory() {
         return List.of();
     }
 
-    /** Adds what Prometheus is told of it, see {@link dev.store.server.core.metrics.Measured}. */
+    /** Adds the module's Prometheus metrics, see {@link dev.store.server.core.metrics.Measured}. */
     default void measure(Figures figures) {}
 
-    /** What people must know of its present state, a line each, which the node's status shows. */
+    /** Warnings for operators, one line each, which appear in the node's status. */
     default List<String> problems() {
         return List.of();
     }
 
     /**
-     * The member has heard of no leader for a while: ends what waits for changes or follows them, for nothing new is shown here.
-     * New calls are let in.
+     * Closes blocking queries and subscriptions, because this member has had no contact with a leader for a while and
+     * receives no changes. New calls are still accepted.
      *
-     * @param cause what callers are told, who go on at another member
+     * @param cause the error for the clients, which then retry on another member
      */
     default void cutOff(StoreException cause) {}
 
-    /** The node stops: ends calls that wait and streams, so that their callers go on at another member. */
+    /** Closes waiting calls and streams at shutdown, so that their clients move to another member. */
     default void stop() {}
 
-    /** Gives up what it holds; nobody calls it any more. */
+    /** Releases the module's resources. No calls arrive after this. */
     default void close() {}
 }

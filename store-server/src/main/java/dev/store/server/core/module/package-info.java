@@ -1,4 +1,4 @@
-/** What a face of the keyspace is to the node that it belongs to, and what it is given to work with. */
+/** The interface between a node and its modules, and the shared components that a module receives. */
 @NullMarked
 package dev.store.server.core.module;
 

@@ -14,8 +14,9 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 
 /**
- * Keeps members of different clusters apart: an address that was given to another cluster must not make one cluster's
- * follower forward its writes to the other's leader. A member says its name too, and what {@link Vouching} has it asked for.
+ * Adds the cluster id to outgoing peer calls, and rejects incoming calls from another cluster. If an address is
+ * reassigned to another cluster, a follower must not forward its writes to that cluster's leader. Outgoing calls also
+ * carry the member's name and the secret that {@link Vouching} verifies.
  */
 public final class ClusterGuard extends CallCredentials implements ServerInterceptor {
     private static final Metadata.Key<String> CLUSTER =
@@ -28,19 +29,21 @@ public final class ClusterGuard extends CallCredentials implements ServerInterce
     private final String member;
     private final String proof;
 
-    /** @param member name of this one */
+    /**
+     * @param member the name of this member
+     */
     public ClusterGuard(UUID cluster, String member) {
         this(cluster, member, MemberProof.random());
     }
 
-    /** The same with the {@link MemberProof} of a data folder. */
+    /** Creates a guard with the {@link MemberProof} of a data directory. */
     public ClusterGuard(UUID cluster, String member, String proof) {
         this.cluster = cluster.toString();
         this.member = member;
         this.proof = proof;
     }
 
-    /** Whether a hash is that of this member's proof. */
+    /** Whether a hash is that of this member's secret. */
     boolean isOwn(byte[] proofHash) {
         return MessageDigest.isEqual(proofHash, hash(proof));
     }

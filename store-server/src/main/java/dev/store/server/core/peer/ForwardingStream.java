@@ -22,11 +22,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream of requests to another member: the commands that a follower forwards, or the requests behind linearizable reads. A gRPC call
- * for each of them costs both members more CPU than the client's own call does.
+ * One stream of requests to another member: the commands that a follower forwards, or the requests behind linearizable
+ * reads. A gRPC call for each of them costs both members more CPU than the client's own call does.
  *
- * <p>The stream accepts requests only after the other member has greeted it. Until then, and after it has closed, the caller uses the unary
- * method, which can tell an unreachable member from an unknown outcome. An accepted command that gets no outcome may have been applied.
+ * <p>The stream accepts requests only after the other member has sent its first message. Until then, and after the
+ * stream has closed, the caller uses the unary method, which can tell an unreachable member from an unknown outcome. An
+ * accepted command that gets no outcome may have been applied.
  */
 final class ForwardingStream implements StreamObserver<OutcomeBatch> {
     /** Larger commands would delay the others, and gain little. */

@@ -26,7 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Reaches other members over gRPC, with one connection for each endpoint. */
+/** The gRPC clients for calls to other members, with one connection per endpoint. */
 public final class GrpcMembers implements Members, AutoCloseable {
     /** The largest result of a write, and the fields around it. */
     private static final int MAX_ANSWER_BYTES = Limits.ETCD_RESULT_BYTES + 4 * 1024 * 1024;
@@ -40,9 +40,9 @@ public final class GrpcMembers implements Members, AutoCloseable {
     private final Map<String, Peer> peers = new ConcurrentHashMap<>();
 
     /**
-     * Reaches nobody yet.
+     * Creates the client pool. Connections are opened on first use.
      *
-     * @param tls null without encryption
+     * @param tls null if TLS is off
      */
     public GrpcMembers(EventLoopGroup eventLoops, ClusterGuard guard, PeerSettings patience, @Nullable NodeTls tls) {
         this.eventLoops = eventLoops;
@@ -50,7 +50,7 @@ public final class GrpcMembers implements Members, AutoCloseable {
         this.patience = patience;
         this.tls = tls;
         if (tls != null) {
-            // Calls under way end on the old connections.
+            // Calls in flight finish on the old connections.
             tls.whenRevoked(() -> retain(Set.of()));
         }
     }
@@ -74,7 +74,7 @@ public final class GrpcMembers implements Members, AutoCloseable {
         }
     }
 
-    /** The connection to a member, for calls of members beside those of {@link MemberCalls}; names this cluster. */
+    /** A channel to a member, for peer services other than {@link MemberCalls}. Its calls carry this cluster's id. */
     public Channel channel(String clientEndpoint) {
         ManagedChannel channel = peer(clientEndpoint).channel;
         return ClientInterceptors.intercept(channel, new ClientInterceptor() {
@@ -86,12 +86,12 @@ public final class GrpcMembers implements Members, AutoCloseable {
         });
     }
 
-    /** Lets in calls of members of this cluster only. */
+    /** The interceptor that accepts calls only from members of this cluster. */
     public ClusterGuard guard() {
         return guard;
     }
 
-    /** Closes the connections to endpoints that no member has any more. */
+    /** Closes the connections to all endpoints except these. */
     public void retain(Set<String> clientEndpoints) {
         peers.keySet().stream()
                 .filter(endpoint -> !clientEndpoints.contains(endpoint))

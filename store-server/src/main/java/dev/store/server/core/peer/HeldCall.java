@@ -6,12 +6,15 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A call that is not served yet: what it brings meanwhile is kept. That is little, as nobody has asked it for messages. */
+/**
+ * A call listener that buffers events until the call's handler is started. The buffer stays small, because no messages
+ * have been requested yet.
+ */
 final class HeldCall<Q> extends ServerCall.Listener<Q> {
     private final List<Consumer<ServerCall.Listener<Q>>> held = new ArrayList<>();
     private ServerCall.@Nullable Listener<Q> served;
 
-    /** Has it served from now on. */
+    /** Replays the buffered events to the handler's listener, and forwards all later ones. */
     synchronized void serve(ServerCall.Listener<Q> by) {
         served = by;
         held.forEach(event -> event.accept(by));

@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a member sends with its calls, for {@link Vouching}. It stays with the data folder: at a new address the others cannot ask a
- * member whether a call is its own, and know it only by the proof that it vouched for at the old one.
+ * The random secret that a member sends with its peer calls, for {@link Vouching}. It is stored in the data directory.
+ * After a member moves to a new address, its peers cannot call it back, and recognize it only by the secret that they
+ * verified at the old address.
  */
 public final class MemberProof {
     private static final Logger LOG = LoggerFactory.getLogger(MemberProof.class);
@@ -21,14 +22,14 @@ public final class MemberProof {
 
     private MemberProof() {}
 
-    /** A new one. */
+    /** Generates a new secret. */
     static String random() {
         byte[] random = new byte[BYTES];
         new SecureRandom().nextBytes(random);
         return HexFormat.of().formatHex(random);
     }
 
-    /** That of a data folder; a new one if it has none that can be read. */
+    /** Reads the secret of a data directory, or generates a new one if none can be read. */
     public static String of(Path folder) {
         Path file = folder.resolve(FILE);
         try {
@@ -39,7 +40,10 @@ public final class MemberProof {
         }
     }
 
-    /** Keeps one in a folder that this process has opened. Without it the member lacks nothing until it moves. */
+    /**
+     * Stores the secret in a data directory that this process has opened. A failure matters only if the member later
+     * changes its address.
+     */
     public static void keep(Path folder, String proof) {
         if (of(folder).equals(proof)) {
             return;
@@ -50,7 +54,7 @@ public final class MemberProof {
             Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
             Files.writeString(file, proof, StandardCharsets.US_ASCII);
         } catch (IOException e) {
-            LOG.warn("{} is not written: {}", file, e.toString());
+            LOG.warn("cannot write {}: {}", file, e.toString());
         }
     }
 }

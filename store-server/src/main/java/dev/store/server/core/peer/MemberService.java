@@ -32,15 +32,15 @@ import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
-/** Serves this member's side of the calls between members. */
+/** The server side of the gRPC calls between members. */
 public final class MemberService extends MemberGrpc.MemberImplBase {
     private final MemberCalls calls;
     private final UnaryOperator<StatusResponse> figures;
 
     /**
-     * Makes the service.
+     * Creates the service.
      *
-     * @param figures adds what the process knows to a status
+     * @param figures adds process-level information to a status response
      */
     public MemberService(MemberCalls calls, UnaryOperator<StatusResponse> figures) {
         this.calls = calls;
@@ -127,7 +127,7 @@ public final class MemberService extends MemberGrpc.MemberImplBase {
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> call) {
-        // Members of older versions look for the id in the log where others are told the name.
+        // Members of older versions expect the Raft peer id in the field where clients get the member name.
         Replies.answer(call, () -> calls.status()
                 .thenCombine(calls.standing(), (status, standing) -> figures.apply(status).toBuilder()
                         .setName(standing.member())

@@ -8,9 +8,9 @@ import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 
 /**
- * Frees calls between members from the context of the client's call that caused them. gRPC would else cancel them with
- * it, although several clients may wait for the same answer; and what goes on when the answer comes would run in that
- * context too, and so make calls that are canceled from the start.
+ * Detaches peer calls from the gRPC context of the client call that caused them. Otherwise gRPC would cancel a peer
+ * call together with that client call, although several clients may be waiting for its response. Its callbacks would
+ * also run in the cancelled context, so their own calls would be cancelled immediately.
  */
 final class OwnContext implements ClientInterceptor {
     @Override

@@ -8,12 +8,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has a member dialed again soon when there is a call for it. gRPC waits longer after each attempt that failed, up to two
- * minutes: so long a member that comes back after a while could not be asked how it stands, nor be forwarded anything as the
- * leader.
+ * Resets the reconnect backoff of a peer channel when there is a call for it. gRPC's backoff grows to two minutes, and
+ * a member that came back after a long outage could not be polled, or receive forwarded requests as the leader, for
+ * that long.
  *
- * <p>Also gives up a connection attempt that hangs. gRPC waits without a limit for a peer that accepts a connection and never
- * responds, and does not resolve its name again meanwhile.
+ * <p>It also aborts a connection attempt that hangs. gRPC waits without a limit for a peer that accepts a connection
+ * and never responds, and does not resolve its name again meanwhile.
  */
 final class Redial {
     static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -32,7 +32,7 @@ final class Redial {
         this.lastAt = new AtomicLong(nanoTime.getAsLong());
     }
 
-    /** To be called before each call. */
+    /** Call this before each call. */
     void look() {
         ConnectivityState state = channel.getState(false);
         Long since = unconnectedSince;

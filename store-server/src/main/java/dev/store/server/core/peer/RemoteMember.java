@@ -46,8 +46,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Another member. Errors that the member itself reports arrive unchanged; those of the connection become one of two: the
- * call surely did nothing ({@code UNREACHABLE}), or it may have ({@code OUTCOME_UNKNOWN}).
+ * The client for calls to one other member. Errors that the member reports are passed on unchanged. A connection error
+ * becomes {@code UNREACHABLE} if the call certainly had no effect, and {@code OUTCOME_UNKNOWN} if it may have had one.
  */
 final class RemoteMember implements MemberCalls {
     /** Membership changes wait for a learner to catch up, and transfers for an election. */

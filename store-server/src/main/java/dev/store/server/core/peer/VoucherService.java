@@ -5,7 +5,7 @@ import dev.store.server.core.peer.v1.VouchResponse;
 import dev.store.server.core.peer.v1.VoucherGrpc;
 import io.grpc.stub.StreamObserver;
 
-/** Tells other members which calls are this one's. */
+/** Serves the callback of {@link Vouching}: tells another member whether a secret is this member's. */
 public final class VoucherService extends VoucherGrpc.VoucherImplBase {
     private final ClusterGuard guard;
 

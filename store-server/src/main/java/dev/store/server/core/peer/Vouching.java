@@ -25,27 +25,29 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where rights hold without TLS, lets nobody make the calls of members whom no member vouches for: calls of members carry the
- * rights of whomever they name. The member that a caller says to be is asked, at the address that the cluster knows it by,
- * whether the call's proof is its own: once for each {@link MemberProof}.
+ * Authenticates peer calls by callback, when access control is enforced without TLS. Peer calls must be authenticated
+ * because they act with the permissions of whichever principal they name.
+ *
+ * <p>The caller claims a member name and sends a secret. This interceptor calls that member at its registered address,
+ * and asks whether the secret is its own. Each {@link MemberProof} is verified only once.
  */
 public final class Vouching implements ServerInterceptor {
     private static final int PATIENCE_SECONDS = 5;
-    /** So many are asked about at a time; there are fewer members. */
+    /** The maximum number of concurrent callbacks. A cluster has fewer members than this. */
     private static final int MOST = 64;
 
     private final BooleanSupplier needed;
     private final Function<String, @Nullable Channel> members;
-    /** The proof of each member that was vouched for. */
+    /** The verified secret of each member. */
     private final Map<String, String> believed = new ConcurrentHashMap<>();
 
     private final Semaphore room = new Semaphore(MOST);
 
     /**
-     * Makes one.
+     * Creates the interceptor.
      *
-     * @param needed whether nothing else tells who is a member
-     * @param members reaches a member by its name; null if there is none of that name
+     * @param needed whether peers must be authenticated and TLS does not do it
+     * @param members returns a channel to the member with a name; null if there is no such member
      */
     public Vouching(BooleanSupplier needed, Function<String, @Nullable Channel> members) {
         this.needed = needed;
@@ -106,8 +108,9 @@ public final class Vouching implements ServerInterceptor {
     private static StoreException refused(@Nullable String member) {
         return new StoreException(
                 ErrorCode.UNREACHABLE,
-                "caller: " + (member == null ? "says no name" : "member \"" + member + "\" does not vouch for it")
-                        + " (expected: a member of this cluster; one that has moved gets in during `store access mode observe`)",
+                "caller: " + (member == null ? "sent no member name" : "member \"" + member + "\" did not confirm that it made this call")
+                        + " (expected: a member of this cluster; to admit a member that has moved, run"
+                                + " `store access mode observe`)",
                 Map.of(Members.UNKNOWN_CALLER, "true"),
                 null);
     }

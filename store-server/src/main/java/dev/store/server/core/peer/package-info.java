@@ -1,4 +1,7 @@
-/** The calls between members, over gRPC. */
+/**
+ * The gRPC calls between members: forwarding to the leader, read index requests, status queries and peer
+ * authentication.
+ */
 @NullMarked
 package dev.store.server.core.peer;
 

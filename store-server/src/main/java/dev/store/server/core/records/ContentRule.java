@@ -7,22 +7,22 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * What the contents of one group of configuration must say, for they have a meaning to members themselves. Holds for whatever is
- * published there, whichever way it comes.
+ * Validates the contents of a configuration group that members themselves interpret, such as traffic policies. The rule
+ * applies to every publication in that group, through any interface.
  */
 public interface ContentRule {
-    /** The group. */
+    /** The name of the group. */
     String group();
 
     /**
-     * The content that is to be published for an entry.
+     * The content that is about to be published for an entry.
      *
-     * @param name of the entry in the group
+     * @param name the name of the entry in the group
      */
     record Draft(String name, ConfigType type, ByteString content) {}
 
     /**
-     * Checks one content by itself.
+     * Checks one content in isolation.
      *
      * @throws StoreException with SCHEMA_VIOLATED if it must not be published
      */

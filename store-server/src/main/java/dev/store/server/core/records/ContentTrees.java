@@ -6,14 +6,15 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigType;
 import org.jspecify.annotations.Nullable;
 
-/** Reads contents of configuration, for those to whom they have a meaning. */
+/** Parses configuration contents, for modules that interpret them. */
 @FunctionalInterface
 public interface ContentTrees {
     /**
-     * The content as a tree, in which YAML's numbers and booleans are {@link WrittenScalar}s; null if it has no such shape.
+     * Parses the content into a tree in which YAML's numbers and booleans are {@link WrittenScalar}s. Returns null if
+     * the content has no tree structure.
      *
-     * @param group group of its entry, for messages
-     * @param name name of its entry, for messages
+     * @param group the entry's group, for error messages
+     * @param name the entry's name, for error messages
      * @throws StoreException with CONTENT_MALFORMED if it is not well-formed
      */
     @Nullable

@@ -8,9 +8,10 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Notices that this member has heard of no leader for a while: others may have one, and whoever follows something here is shown
- * nothing new. Such streams are ended, so that their callers go on elsewhere. New ones are let in for as long again, for while
- * the whole cluster has no leader what is old is better than nothing.
+ * Closes subscription streams when this member has had no contact with a leader for a while. The other members may have
+ * a leader, and subscribers here would receive no updates, so they are made to reconnect elsewhere. New streams are
+ * still accepted, and last for the same period, because stale data is better than none while the whole cluster has no
+ * leader.
  */
 public final class CutOff implements Runnable {
     static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -20,7 +21,9 @@ public final class CutOff implements Runnable {
     private final Consumer<StoreException> end;
     private long heardNanos;
 
-    /** @param end ends all streams with an error */
+    /**
+     * @param end closes all streams with an error
+     */
     public CutOff(BooleanSupplier hearsLeader, LongSupplier nanoClock, Consumer<StoreException> end) {
         this.hearsLeader = hearsLeader;
         this.nanoClock = nanoClock;
@@ -28,7 +31,7 @@ public final class CutOff implements Runnable {
         this.heardNanos = nanoClock.getAsLong();
     }
 
-    /** One look; to be called every second or so, by one thread. */
+    /** Checks for leader contact. Call it about once a second, from one thread. */
     @Override
     public void run() {
         long now = nanoClock.getAsLong();
@@ -38,8 +41,8 @@ public final class CutOff implements Runnable {
             heardNanos = now;
             end.accept(new StoreException(
                     ErrorCode.NOT_READY,
-                    "the member has heard of no leader for " + PATIENCE.toSeconds()
-                            + " s, what it shows may be old (expected: another member)"));
+                    "the member has had no contact with a leader for " + PATIENCE.toSeconds()
+                            + " s, so its data may be stale (expected: a retry on another member)"));
         }
     }
 }

@@ -21,9 +21,10 @@ public final class HostAddress {
     private HostAddress() {}
 
     /**
-     * The canonical form (RFC 5952) of an IP address. Brackets and a zone are dropped, and an IPv4-mapped address becomes IPv4.
+     * The canonical form (RFC 5952) of an IP address. Brackets and a zone are dropped, and an IPv4-mapped address
+     * becomes IPv4.
      *
-     * @return null if the text is no IP address, if it is ambiguous ({@code 010.0.0.1}), or if it needs its zone
+     * @return null if the string is not an IP address, if it is ambiguous ({@code 010.0.0.1}), or if it needs its zone
      */
     public static @Nullable String canonicalIp(String address) {
         if (address.indexOf(':') < 0) {

@@ -6,14 +6,16 @@ import dev.store.api.v1.ServicePolicy;
 import java.util.List;
 
 /**
- * A service as it was at some revision, for whoever tells others of it. Its protection is decided already: see {@link #serving}.
+ * An immutable snapshot of a service at one revision, for protocol adapters. The protection threshold (Envoy's panic
+ * threshold) is already applied to {@link #serving}.
  *
- * @param revision of its last change
- * @param policy the default one if none was set
- * @param protectPercent share of well instances below which it is protected
- * @param isProtected whether so many instances are ill that all are called
- * @param instances all, in the order of node and id
- * @param serving those that get calls, whatever their version: neither draining nor ill, unless the service is protected
+ * @param revision the revision of its last change
+ * @param policy its policy, or the default if none was set
+ * @param protectPercent the percentage of healthy instances below which the service is protected
+ * @param isProtected whether so many instances are unhealthy that all of them receive traffic
+ * @param instances all instances, ordered by node and id
+ * @param serving the instances of any version that receive traffic: those that are neither draining nor unhealthy,
+ *     unless the service is protected
  */
 public record KnownService(
         String name,
@@ -28,7 +30,10 @@ public record KnownService(
         serving = List.copyOf(serving);
     }
 
-    /** Those that get calls of who asks for no version: all, unless the policy names one. */
+    /**
+     * The instances for a client that requests no version: all serving instances, or those of the policy's default
+     * version.
+     */
     public List<InstanceState> servingAnyone() {
         String version = policy.getDefaultVersion();
         return version.isEmpty()
@@ -38,7 +43,7 @@ public record KnownService(
                         .toList();
     }
 
-    /** How many get calls and are well. */
+    /** The number of serving instances that are not critical. */
     public long healthy() {
         return serving.stream()
                 .filter(one -> one.getStatus() != HealthStatus.HEALTH_STATUS_CRITICAL)

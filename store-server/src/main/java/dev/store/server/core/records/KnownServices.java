@@ -9,18 +9,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The services that this member has in memory, for faces that tell others of them in another protocol. Any thread may ask. What is
- * shown is as new as {@link Records#reached}: a caller who must see more waits with {@link Records#fresh} first.
+ * Read access to this member's in-memory view of services, for protocol adapters. Thread-safe. The view is at revision
+ * {@link Records#reached}; a caller that needs newer data first waits with {@link Records#fresh}.
  */
 public interface KnownServices {
-    /** A service as it is: the same object until it changes. Null if it is not known. */
+    /** The current state of a service; null if it is unknown. The same object is returned until the service changes. */
     @Nullable
     KnownService service(String namespace, String name);
 
-    /** Names of the services of a namespace; may change while they are looked at. */
+    /** The names of the services in a namespace. The set may change during iteration. */
     NavigableSet<String> names(String namespace);
 
-    /** Names of the namespaces that have services. */
+    /** The names of the namespaces that have services. */
     Set<String> namespaces();
 
     /** The records of the nodes of a namespace, as the instances of a service; null if there has never been one. */
@@ -64,15 +64,20 @@ public interface KnownServices {
                 .toList();
     }
 
-    /** Has somebody told of each change from now on. */
+    /** Registers a listener for all later changes. */
     void follow(Changes changes);
 
-    /** Is told on the thread that feeds all views, and must only hand over. */
+    /**
+     * A listener for changes. It runs on the thread that feeds all views, so it must only hand work over to another
+     * thread.
+     */
     interface Changes {
-        /** These services have changed or are gone. {@link Instances#NODES} among them means that a node has changed. */
+        /**
+         * These services have changed or were deleted. If the set contains {@link Instances#NODES}, a node has changed.
+         */
         void changed(String namespace, Set<String> services);
 
-        /** Anything may have changed. */
+        /** The view was reloaded, so anything may have changed. */
         void replaced();
     }
 }

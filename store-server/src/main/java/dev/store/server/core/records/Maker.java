@@ -3,27 +3,27 @@ package dev.store.server.core.records;
 import dev.store.raft.keyspace.KeyRecord;
 
 /**
- * Who made a record, and from where. The keyspace keeps only who put it last, so a record that somebody else puts again
- * {@linkplain #noted notes} its maker.
+ * The creator of a record, and the address it came from. The keyspace stores only the last writer, so a record that
+ * another principal rewrites {@linkplain #noted stores} its creator itself.
  *
- * @param principal empty for anonymous
- * @param address IP address; empty if it is not known
- * @param via interface; empty for Store's own
+ * @param principal empty for an anonymous caller
+ * @param address the IP address; empty if it is unknown
+ * @param via the interface; empty for Store's own API
  */
 public record Maker(String principal, String address, String via) {
     private static final String ANONYMOUS = "anonymous";
 
     /**
-     * The maker of a record.
+     * Returns the creator of a record.
      *
-     * @param noted what the record notes; empty if it was put once
+     * @param noted the creator that is stored in the record; empty if the record was written only once
      */
     public static Maker of(KeyRecord record, String noted, String address, String via) {
         String principal = noted.isEmpty() ? record.modifiedBy() : noted.equals(ANONYMOUS) ? "" : noted;
         return new Maker(principal, address, via);
     }
 
-    /** What a record notes that is put again. */
+    /** The value under which a rewritten record stores its creator. */
     public static String noted(String principal) {
         return principal.isEmpty() ? ANONYMOUS : principal;
     }

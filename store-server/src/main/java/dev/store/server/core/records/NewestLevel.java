@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tells whether all members support a feature level, for features that must wait for the end of a rolling upgrade.
  *
- * <p>A level takes effect with the first log entry after the leader has heard from all members. A new or idle cluster may not have
- * such an entry yet, so this class commits empty ones. Only the first question waits for the leader's survey; in a cluster that
- * really has older members, later questions cost at most one empty entry per second.
+ * <p>A level takes effect with the first log entry after the leader has heard from all members. A new or idle cluster
+ * may not have such an entry yet, so this class commits empty ones. Only the first query waits for the leader to poll
+ * the members. In a cluster that really has older members, later queries cost at most one empty entry per second.
  */
 public final class NewestLevel {
     private static final Caller JOB = Caller.job("feature-level");
-    /** The leader surveys the members once a second. */
+    /** The leader polls the members once a second. */
     private static final long FIRST_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(2_500);
 
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);

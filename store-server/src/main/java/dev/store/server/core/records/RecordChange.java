@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * One applied change of one record.
  *
- * @param namespace namespace of the record
- * @param kind what the record is of
+ * @param namespace the record's namespace
+ * @param kind the record's kind
  * @param key its {@linkplain dev.store.raft.keyspace.RecordKey key}
- * @param current the record that was put, or null if it was deleted
- * @param revision revision of the change
- * @param atMs leader's time of the change, ms since 1970
- * @param by principal that asked for it, empty for anonymous
+ * @param current the new record, or null if it was deleted
+ * @param revision the revision of the change
+ * @param atMs the leader's time of the change, in ms since 1970
+ * @param by the principal that made the change; empty for an anonymous caller
  */
 public record RecordChange(
         String namespace,

@@ -26,8 +26,9 @@ public final class RecordCommand {
     }
 
     /**
-     * Begins a transaction in the namespace of a caller. If it names an operation, an attempt that changes nothing is not
-     * remembered, so that the same operation may be tried with another transaction; at most one of them takes effect.
+     * Starts a transaction in the caller's namespace. If the caller has an operation id, an attempt that changes
+     * nothing is not recorded for deduplication. The same operation can therefore be retried with a different
+     * transaction (optimistic concurrency), and at most one attempt takes effect.
      */
     public static RecordCommand by(Caller caller) {
         return new RecordCommand(
@@ -35,8 +36,8 @@ public final class RecordCommand {
     }
 
     /**
-     * Says that the operation is not tried with another transaction, so that it is remembered also if it changes nothing. What its
-     * client had given up before it then takes no effect any more, however late it comes.
+     * Marks this as the operation's last attempt, so that it is recorded for deduplication even if it changes nothing.
+     * Earlier requests that the client has abandoned can then no longer take effect, however late they arrive.
      */
     public RecordCommand lastAttempt() {
         command.setForgetWithoutEffect(false);
@@ -49,18 +50,18 @@ public final class RecordCommand {
         return this;
     }
 
-    /** Ends a lease, if it exists, once the transaction has taken effect. */
+    /** Revokes a lease, if it exists, after the transaction has taken effect. */
     public RecordCommand revoke(long leaseId) {
         command.addRevokes(leaseId);
         return this;
     }
 
-    /** Demands that no record has a key that starts with these bytes. */
+    /** Requires that no record has a key with this prefix. */
     public RecordCommand whenNoneStartsWith(ByteString prefix) {
         return whenMissing(KeySelector.newBuilder().setPrefix(prefix).build());
     }
 
-    /** Demands that none of these records exists. */
+    /** Requires that none of these records exists. */
     public RecordCommand whenMissing(KeySelector keys) {
         txn.addCompares(Compare.newBuilder()
                 .setKeys(keys)
@@ -69,33 +70,33 @@ public final class RecordCommand {
         return this;
     }
 
-    /** Demands that a lock is held under a token; else the command fails with {@code LOCK_NOT_HELD}. */
+    /** Requires that a lock is held with this fencing token. Otherwise the command fails with {@code LOCK_NOT_HELD}. */
     public RecordCommand requireLock(String name, long token) {
         txn.addRequiredLocks(LockGuard.newBuilder().setName(name).setToken(token));
         return this;
     }
 
-    /** Demands that a record does not exist. */
+    /** Requires that a record does not exist. */
     public RecordCommand whenMissing(ByteString key) {
         return whenMissing(one(key));
     }
 
-    /** Demands that a record exists. */
+    /** Requires that a record exists. */
     public RecordCommand whenPresent(ByteString key) {
         return when(key, compare -> compare.setExists(true));
     }
 
-    /** Demands that a record was last put at a revision; 0 means that it does not exist. */
+    /** Requires that a record was last written at this revision; 0 means that it does not exist. */
     public RecordCommand whenModifiedAt(ByteString key, long revision) {
         return when(key, compare -> compare.setModRevision(revision));
     }
 
-    /** Demands that a record was created at a revision; 0 means that it does not exist. */
+    /** Requires that a record was created at this revision; 0 means that it does not exist. */
     public RecordCommand whenCreatedAt(ByteString key, long revision) {
         return when(key, compare -> compare.setCreateRevision(revision));
     }
 
-    /** Demands that no record whose key starts with these bytes was put after a revision. */
+    /** Requires that no record with this key prefix was written after the revision. */
     public RecordCommand whenNonePutAfter(ByteString prefix, long revision) {
         txn.addCompares(Compare.newBuilder()
                 .setKeys(KeySelector.newBuilder().setPrefix(prefix))
@@ -115,7 +116,7 @@ public final class RecordCommand {
         return put(key, value, 0);
     }
 
-    /** Puts a record that ends with a lease. */
+    /** Puts a record that is attached to a lease. */
     public RecordCommand put(ByteString key, MessageLite value, long leaseId) {
         txn.addThen(TxnOp.newBuilder()
                 .setPut(Put.newBuilder()
@@ -145,7 +146,7 @@ public final class RecordCommand {
         return this;
     }
 
-    /** Puts a record again as it is, if it exists, so that its revision tells of the transaction. */
+    /** Rewrites a record unchanged, if it exists, so that its modification revision becomes that of the transaction. */
     public RecordCommand touch(ByteString key) {
         txn.addThen(TxnOp.newBuilder()
                 .setTxn(Txn.newBuilder()
@@ -163,7 +164,7 @@ public final class RecordCommand {
                 .build();
     }
 
-    /** Puts a record; the result holds the one before. */
+    /** Puts a record, and returns the previous one in the result. */
     public RecordCommand putReturningPrevious(ByteString key, MessageLite value) {
         txn.addThen(TxnOp.newBuilder()
                 .setPut(Put.newBuilder()
@@ -173,7 +174,7 @@ public final class RecordCommand {
         return this;
     }
 
-    /** Deletes the records whose keys are between, the end excluded. */
+    /** Deletes the records in a key range. The end is exclusive. */
     public RecordCommand deleteBetween(ByteString start, ByteString end) {
         txn.addThen(TxnOp.newBuilder()
                 .setDelete(Delete.newBuilder()
@@ -182,7 +183,7 @@ public final class RecordCommand {
         return this;
     }
 
-    /** Reads a record as the transaction leaves it. */
+    /** Reads a record, including the effect of the transaction's earlier operations. */
     public RecordCommand thenRead(ByteString key) {
         txn.addThen(TxnOp.newBuilder().setRange(Range.newBuilder().setKeys(one(key))));
         return this;
@@ -194,26 +195,26 @@ public final class RecordCommand {
         return this;
     }
 
-    /** Deletes all records whose keys start with these bytes. */
+    /** Deletes all records with this key prefix. */
     public RecordCommand deleteAll(ByteString prefix) {
         txn.addThen(TxnOp.newBuilder()
                 .setDelete(Delete.newBuilder().setKeys(KeySelector.newBuilder().setPrefix(prefix))));
         return this;
     }
 
-    /** Does something else besides. */
+    /** Adds an arbitrary operation. */
     public RecordCommand then(TxnOp operation) {
         txn.addThen(operation);
         return this;
     }
 
-    /** Does something if the demands do not hold, such as a read that says why. */
+    /** Adds an operation that runs if the conditions do not hold, such as a read that finds the reason. */
     public RecordCommand otherwise(TxnOp operation) {
         txn.addOtherwise(operation);
         return this;
     }
 
-    /** The command; {@code txn.succeeded} of its result says whether the demands held. */
+    /** Builds the command. In its result, {@code txn.succeeded} tells whether the conditions held. */
     public Command build() {
         return command.setTxn(txn).build();
     }

@@ -28,16 +28,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps {@linkplain RecordView views} in step with what this member has applied: loads them from the keyspace, then gives
- * them each later change once and in order, on a thread of its own.
+ * Keeps the in-memory {@linkplain RecordView views} up to date with the state that this member has applied. It loads
+ * them from the keyspace, then delivers each later change exactly once and in order, on a dedicated thread.
  *
- * <p>Costs the apply thread a look at one byte of each changed key. If the views fall too far behind, what waits is
- * dropped and they are loaded anew, so that memory is bounded.
+ * <p>The apply thread only inspects one byte of each changed key. If the views fall too far behind, the queued changes
+ * are dropped and the views are reloaded, which bounds memory.
  */
 public final class RecordFeed implements AppliedListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RecordFeed.class);
 
-    /** Most bytes of changes that wait for the views before they are loaded anew instead. */
+    /** If more bytes of changes than this are queued, the views are reloaded instead. */
     private static final long MAX_WAITING_BYTES =
             Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
 
@@ -58,13 +58,13 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
     private boolean reload = true;
     private boolean busy;
     private boolean closed;
-    /** Is told of all changes too, on the apply thread. */
+    /** An additional listener for all changes. It runs on the apply thread. */
     private volatile @Nullable AppliedListener follower;
 
-    /** Revision that all views show; -1 until they were loaded for the first time. */
+    /** The revision that all views have reached; -1 before the first load. */
     private volatile long reached = -1;
 
-    /** One applied entry of the log. */
+    /** The changes of one applied log entry. */
     private record Step(long revision, List<List<RecordChange>> revisions, long bytes) {}
 
     private record Waiter(long revision, CompletableFuture<Long> done) implements Comparable<Waiter> {
@@ -75,9 +75,9 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
     }
 
     /**
-     * Makes a feed; it does nothing until it is {@linkplain #start started}.
+     * Creates a feed, which does nothing until it is {@linkplain #start started}.
      *
-     * @param onFailure is told if a view throws: it may then show what is not true, so the process must stop
+     * @param onFailure called if a view throws; the view may then hold wrong data, so the process must exit
      */
     public RecordFeed(List<RecordView> views, Consumer<Throwable> onFailure) {
         this.views = List.copyOf(views);
@@ -87,7 +87,7 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
         thread.setDaemon(true);
     }
 
-    /** Begins to load the views as soon as there is a keyspace. */
+    /** Starts the thread, which loads the views as soon as the keyspace is available. */
     public void start(WatchSource keyspace) {
         synchronized (lock) {
             source = keyspace;
@@ -95,29 +95,29 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
         thread.start();
     }
 
-    /** What each view holds, and may. */
+    /** The memory usage and limit of each view. */
     public List<ViewMemory> memory() {
         return views.stream().map(RecordView::memory).toList();
     }
 
-    /** Why a command must not be proposed: it adds records that the views of all members have no memory for. */
+    /** The error for a command that adds records for which the views have no memory; empty if it may be proposed. */
     Optional<StoreException> refusal(Command command) {
         return room.refusal(command);
     }
 
-    /** Names who knows whether all views together have room, with whatever else is in memory. */
+    /** Sets the check for whether the member's overall memory budget is full. */
     public void within(BooleanSupplier full) {
         room.within(full);
     }
 
-    /** The revision that all views show; -1 if they were never loaded. */
+    /** The revision that all views have reached; -1 before the first load. */
     public long reached() {
         return reached;
     }
 
     /**
-     * Completes, with the revision that the views show, once they show at least this one; fails with
-     * {@code REVISION_NOT_REACHED} after the timeout, or with {@code NOT_READY} if they are not even loaded by then.
+     * Completes with the views' revision once it is at least the given one. After the timeout it fails with
+     * {@code REVISION_NOT_REACHED}, or with {@code NOT_READY} if the views are not loaded yet.
      */
     public CompletableFuture<Long> await(long revision, Duration timeout) {
         long now = reached;
@@ -156,7 +156,7 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
                                 + " ms (this member's views are at " + reached + ")");
     }
 
-    /** Has somebody told of all that is applied, keys included. */
+    /** Sets a listener for all applied changes, including those of user keys. */
     public void follow(AppliedListener other) {
         follower = other;
     }
@@ -185,7 +185,7 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
         }
         synchronized (lock) {
             if (changed.isEmpty() && waiting.isEmpty() && !busy && !reload) {
-                // Nothing for the views to do, so they are at the new revision already.
+                // No view is affected, so the views are already at the new revision.
                 reached = Math.max(reached, currentRevision);
                 if (!waiters.isEmpty()) {
                     lock.notifyAll();
@@ -241,7 +241,7 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
     private void run() {
         try {
             while (turn()) {
-                // Until the feed is closed.
+                // Runs until the feed is closed.
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -280,7 +280,7 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
                 waitingBytes -= step == null ? 0 : step.bytes;
             }
         }
-        // Outside of the lock: whoever waited goes on in this thread.
+        // Complete them outside the lock, because their continuations run on this thread.
         due.forEach(waiter -> waiter.done.complete(reached));
         if (load) {
             load();
@@ -336,7 +336,7 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
             views.forEach(view -> view.loaded(revision));
             reached = revision;
         } catch (StoreException e) {
-            // Between two keyspaces, or at the start: the one that comes is loaded.
+            // The keyspace is not open yet, or is being replaced by a snapshot. Try again.
             synchronized (lock) {
                 reload = true;
             }

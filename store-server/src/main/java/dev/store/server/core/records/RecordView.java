@@ -8,34 +8,34 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A view in memory of some kinds of records. All calls come from the one thread of the {@link RecordFeed}; what other
- * threads read must be published safely by the view. A view must not block and must not throw.
+ * An in-memory view (materialized view) of some kinds of records. The {@link RecordFeed} updates it from a single
+ * thread, and the view must safely publish whatever other threads read. A view must not block and must not throw.
  */
 public interface RecordView {
-    /** The kinds that the view wants to see. */
+    /** The record kinds that the view receives. */
     Set<RecordKind> kinds();
 
     /**
-     * A load begins: at start, and when a snapshot of another member has replaced the state. The present records follow,
-     * then {@link #loaded}; what the view showed before stays true enough to be shown until then.
+     * Starts a load, at startup or after a snapshot from another member has replaced the state. All existing records
+     * follow, and then {@link #loaded}. Until then the view may keep serving its previous contents.
      */
     void loading();
 
-    /** A record that is present. */
+    /** Loads one existing record. */
     void load(String namespace, RecordKind kind, ByteString key, KeyRecord present);
 
-    /** All present records were given; the view now shows the state at this revision, and not what it showed before. */
+    /** Finishes a load. The view now replaces its previous contents with the state at this revision. */
     void loaded(long revision);
 
-    /** What the view needs and may need; the same object always. */
+    /** The view's memory usage and limit. Always returns the same object. */
     ViewMemory memory();
 
     /**
-     * Whether a put would make the view need more, rather than replace what has about the same size. Any thread may ask; what
-     * other members have just applied may not be known yet.
+     * Whether a put would make the view grow, as opposed to replacing a record of about the same size. Any thread may
+     * call this, and the result may not reflect the latest writes.
      */
     boolean needsMemory(String namespace, RecordKind kind, Put put);
 
-    /** Changes of one revision, in the order of their transaction, of the kinds that the view wants. */
+    /** Applies the changes of one revision, in transaction order, filtered to the view's kinds. */
     void apply(long revision, List<RecordChange> changes);
 }

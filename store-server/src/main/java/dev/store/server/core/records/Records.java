@@ -10,9 +10,9 @@ import dev.store.server.core.grpc.Replies;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** The way of the faces to the keyspace: propose a transaction over records, and know how fresh a view is. */
+/** The services' access to their records: it commits transactions, and waits for the views to catch up. */
 public final class Records {
-    /** The change itself is done: views that are being loaded anew hold no answer up for longer. */
+    /** How long a committed write waits for the views. A reload of the views does not delay its response any longer. */
     private static final Duration SHOWN = Duration.ofMillis(500);
 
     private final Replica replica;
@@ -21,9 +21,9 @@ public final class Records {
     private final Duration patience;
 
     /**
-     * Makes the way.
+     * Creates the accessor.
      *
-     * @param patience longest wait for a view to catch up
+     * @param patience how long to wait for the views to catch up
      */
     public Records(Replica replica, Reads reads, RecordFeed feed, Duration patience) {
         this.replica = replica;
@@ -33,8 +33,8 @@ public final class Records {
     }
 
     /**
-     * Proposes a command, and fails with the error that applying it ended with, or with {@code OVERLOADED} if the memory of
-     * the views has no room for what it adds.
+     * Proposes a command. Fails with the error that applying it produced, or with {@code OVERLOADED} if the views have
+     * no memory for the records that it adds.
      */
     public CompletableFuture<CommandResult> commit(Command command) {
         return feed.refusal(command)
@@ -43,33 +43,33 @@ public final class Records {
     }
 
     /**
-     * As {@link #commit}, but done only once the views of this member show it, or after a moment: whoever changes something and
-     * then asks the same member finds it there.
+     * Like {@link #commit}, but also waits briefly until this member's views include the write. This gives
+     * read-your-writes to a client that stays on the same member.
      */
     public CompletableFuture<CommandResult> commitAndShow(Command command) {
         return commit(command)
                 .thenCompose(result -> feed.await(result.getRevision(), SHOWN).handle((shown, late) -> result));
     }
 
-    /** Revision that the views show. */
+    /** The revision that the views have reached. */
     public long reached() {
         return feed.reached();
     }
 
-    /** Evaluated reads of the keyspace itself. */
+    /** Reads directly from the keyspace, bypassing the views. */
     public Reads reads() {
         return reads;
     }
 
     /**
-     * Completes, with the revision that the views show, once they are as fresh as the options demand: at once for a
-     * serializable read of a loaded view, after a round of messages to a majority for a linearizable one.
+     * Completes with the views' revision once they are as up to date as the options require. A serializable read of
+     * loaded views completes immediately, and a linearizable read after a round trip to a quorum.
      */
     public CompletableFuture<Long> fresh(ReadOptions options) {
         return switch (options.getConsistency()) {
             case READ_CONSISTENCY_SERIALIZABLE -> feed.await(options.getAtLeastRevision(), patience);
             default ->
-                // The keyspace tells the revision that the views in memory must reach.
+                // A read of the keyspace gives the revision that the views must reach.
                 reads.fresh(options).thenCompose(revision -> feed.await(revision, patience));
         };
     }

@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Refuses commands that add records to a view whose {@linkplain ViewMemory share of memory} is used up. Every member holds all
- * records, so what one lets in past that would end all of them, and again at each start. Commands that replace, renew or
- * remove records go on.
+ * Rejects commands that add records to a view whose {@linkplain ViewMemory memory budget} is full. Every member holds
+ * all records in memory, so exceeding the budget would crash all members, and again at each restart. Commands that
+ * replace, renew or delete records are still accepted.
  */
 final class RoomForRecords {
     private final List<RecordView> views;
@@ -30,7 +30,7 @@ final class RoomForRecords {
         full = memoryIsFull;
     }
 
-    /** Why a command must not be proposed, if it must not. */
+    /** The error for a command that must not be proposed; otherwise empty. */
     Optional<StoreException> refusal(Command command) {
         boolean allFull = full.getAsBoolean();
         String namespace = Scope.records(command.getNamespace()).namespace();
@@ -39,10 +39,10 @@ final class RoomForRecords {
             if ((allFull || memory.isFull()) && adds(view, namespace, command.getTxn())) {
                 String held = memory.isFull()
                         ? memory.heldBytes() + " bytes (expected: less than " + memory.maxBytes()
-                        : memory.heldBytes() + " bytes, and no room with all else (see store status; expected: room";
+                        : memory.heldBytes() + " bytes, and the overall memory budget is full (see store status; expected: free memory";
                 return Optional.of(new StoreException(
                         ErrorCode.OVERLOADED,
-                        "memory for " + memory.of() + ": " + held + "; remove some, or raise -Xmx on all members)"));
+                        "memory for " + memory.of() + ": " + held + "; delete some, or raise -Xmx on all members)"));
             }
         }
         return Optional.empty();

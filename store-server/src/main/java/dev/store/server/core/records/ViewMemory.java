@@ -1,41 +1,43 @@
 package dev.store.server.core.records;
 
 /**
- * The share of the heap that a view may need for its records, and what it does need, as it estimates it. What it can do
- * without, such as contents that may be read from the keyspace, is not counted here.
+ * The memory budget of one view: its limit and its estimated usage. Caches that the view can drop, such as contents
+ * that can be read from the keyspace again, are not counted.
  */
 public final class ViewMemory {
     private final String of;
     private final long maxBytes;
     private volatile long heldBytes;
 
-    /** @param of what it is for, in the plural */
+    /**
+     * @param of what the memory is used for, as a plural noun
+     */
     public ViewMemory(String of, long maxBytes) {
         this.of = of;
         this.maxBytes = maxBytes;
     }
 
-    /** A part of the heap of this process. */
+    /** Creates a budget of the heap size divided by {@code divisor}. */
     public static ViewMemory part(String of, int divisor) {
         return new ViewMemory(of, Runtime.getRuntime().maxMemory() / divisor);
     }
 
-    /** What it is for. */
+    /** What the memory is used for. */
     public String of() {
         return of;
     }
 
-    /** Bytes from which on no record is added. */
+    /** The limit at which no more records are added. */
     public long maxBytes() {
         return maxBytes;
     }
 
-    /** Bytes that the records need. */
+    /** The estimated size of the records. */
     public long heldBytes() {
         return heldBytes;
     }
 
-    /** Is told by the view, after each change. */
+    /** Sets the usage. The view calls this after each change. */
     public void holds(long bytes) {
         heldBytes = bytes;
     }

@@ -1,6 +1,6 @@
 /**
- * What the faces (services, configuration, locks) share: records in the record area of a namespace, changed by ordinary
- * transactions, and the feed of applied changes from which views in memory are kept.
+ * Infrastructure for services that store internal records in the keyspace, such as discovery, configuration and locks:
+ * a transaction builder, and the feed of applied changes that maintains in-memory views.
  */
 @NullMarked
 package dev.store.server.core.records;

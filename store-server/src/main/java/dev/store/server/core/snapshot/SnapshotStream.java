@@ -24,11 +24,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Streams one file as fast as the call takes it, with its checksum at the end.
+ * Streams one snapshot file with backpressure, followed by its checksum.
  *
- * <p>While the file is being written, empty chunks tell a caller who asked for them that somebody is at it. Then the
- * caller has to take {@value #LEAST_BYTES} bytes in {@value #LOOKS} looks, so that the file and the place of one who
- * does not read are free again in the end.
+ * <p>While the file is being written, empty chunks serve as heartbeats for a client that asked for them. After that the
+ * client must read at least {@value #LEAST_BYTES} bytes within {@value #LOOKS} progress checks, so that a stalled
+ * client does not hold the file and a stream slot forever.
  */
 final class SnapshotStream extends AnswerStream<SnapshotChunk> {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotStream.class);
@@ -48,15 +48,17 @@ final class SnapshotStream extends AnswerStream<SnapshotChunk> {
     private volatile boolean looked;
     private @Nullable ScheduledFuture<?> looks;
 
-    // Only touched by the pump.
+    // Accessed only by the pump.
     private @Nullable InputStream in;
     private long taken;
     private int slowLooks;
 
-    /** What is streamed, and whether it is known to hold all that was acknowledged. */
+    /** The file to stream, and whether it is known to contain all acknowledged writes. */
     private record Copy(SnapshotFile file, boolean current) {}
 
-    /** @param heartbeats whether the caller knows what empty chunks are */
+    /**
+     * @param heartbeats whether the client understands empty chunks
+     */
     SnapshotStream(
             ServerCallStreamObserver<SnapshotChunk> call, Headers headers, Executor executor, boolean heartbeats) {
         super(call, executor);
@@ -64,7 +66,7 @@ final class SnapshotStream extends AnswerStream<SnapshotChunk> {
         this.heartbeats = heartbeats;
     }
 
-    /** The copy is being made: tells the caller at once and then at each look. Does nothing the second time. */
+    /** Starts the heartbeats and progress checks, the first one immediately. Does nothing the second time. */
     synchronized void prepare(ScheduledExecutorService timer) {
         if (looks == null) {
             looks = timer.scheduleWithFixedDelay(
@@ -90,9 +92,13 @@ final class SnapshotStream extends AnswerStream<SnapshotChunk> {
         wake();
     }
 
-    /** The copy is written from now on, and deleted when it is there; false if the caller has gone, and none is needed. */
+    /**
+     * Announces that the file is about to be written, and must be deleted once it exists. Returns false if the client
+     * has cancelled, so that no file is needed.
+     */
     boolean write() {
-        // Before looking, so that either the caller is seen to have gone, or the stream waits for the copy.
+        // Set the flag before checking, so that either this method sees the cancellation or the stream waits for the
+        // file.
         writing = true;
         if (isCanceled()) {
             writing = false;
@@ -131,7 +137,7 @@ final class SnapshotStream extends AnswerStream<SnapshotChunk> {
         } else if (++slowLooks >= LOOKS) {
             throw new StoreException(
                     ErrorCode.STREAM_EXPIRED,
-                    "snapshot: " + taken + " bytes taken in "
+                    "snapshot: " + taken + " bytes read in "
                             + BETWEEN_LOOKS.multipliedBy(LOOKS).toSeconds() + " s (expected: at least " + LEAST_BYTES
                             + ")");
         }
@@ -172,7 +178,7 @@ final class SnapshotStream extends AnswerStream<SnapshotChunk> {
                 open.close();
             }
         } catch (IOException e) {
-            LOG.debug("snapshot: closing a file that was only read: {}", e.toString());
+            LOG.debug("snapshot: cannot close the file after reading it: {}", e.toString());
         }
     }
 

@@ -23,14 +23,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes copies of the state into a folder of passage, streams them, and removes them. */
+/** Writes snapshots of the state to a temporary directory, streams them to clients, and deletes them. */
 public final class SnapshotStreams {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotStreams.class);
 
-    /** Each takes as much disk as the database while it is sent. */
+    /** Each snapshot takes as much disk space as the database while it is being sent. */
     private static final int MAX_STREAMS = 2;
 
-    /** How long a majority is asked for, so that also an election may pass, before the copy is made without. */
+    /** How long to wait for a quorum before taking a snapshot that may be stale. It is long enough for an election. */
     private static final Duration CURRENT_WITHIN = Duration.ofSeconds(5);
 
     private final Replica replica;
@@ -42,11 +42,11 @@ public final class SnapshotStreams {
     private final AtomicLong number = new AtomicLong();
 
     /**
-     * Makes the folder, and empties it of what an earlier process left behind.
+     * Creates the directory, and deletes any files that an earlier process left in it.
      *
-     * @param folder for files in passage only, on the file system of the data
+     * @param folder a directory for temporary files only, on the same file system as the data
      * @param executor writes to the streams
-     * @param timer looks after them
+     * @param timer runs their heartbeats and progress checks
      */
     public SnapshotStreams(
             Replica replica, Headers headers, Path folder, Executor executor, ScheduledExecutorService timer) {
@@ -67,15 +67,17 @@ public final class SnapshotStreams {
         }
     }
 
-    /** Streams a copy of all that was acknowledged, or of what is here if no majority can be asked what that is. */
+    /**
+     * Streams a snapshot with all acknowledged writes, or with this member's local state if no quorum can be reached.
+     */
     public void start(ServerCallStreamObserver<SnapshotChunk> call) {
         start(call, SnapshotRequest.getDefaultInstance());
     }
 
     /**
-     * Writes a copy of all that was acknowledged before, and streams it.
+     * Writes a snapshot and streams it.
      *
-     * @param request how current it must be, and what the caller understands
+     * @param request says whether a stale snapshot is acceptable, and whether the client understands heartbeats
      */
     public void start(ServerCallStreamObserver<SnapshotChunk> call, SnapshotRequest request) {
         if (!permits.tryAcquire()) {
@@ -100,7 +102,7 @@ public final class SnapshotStreams {
                 .thenCompose(current -> {
                     if (!stream.write()) {
                         throw new StoreException(
-                                ErrorCode.CANCELED, "snapshot: the caller has gone (expected: waiting)");
+                                ErrorCode.CANCELED, "snapshot: the client cancelled the call (expected: a client that waits for it)");
                     }
                     stream.prepare(timer);
                     return replica.writeSnapshot(file).thenAccept(written -> stream.begin(written, current));
@@ -112,7 +114,7 @@ public final class SnapshotStreams {
                 });
     }
 
-    /** Whether this member has applied all that was acknowledged by now. */
+    /** Catches up with the leader, and completes with whether this member has applied all acknowledged writes. */
     private CompletableFuture<Boolean> current(boolean demanded) {
         return replica.fresh(ReadOptions.getDefaultInstance(), CURRENT_WITHIN)
                 .thenApply(revision -> true)
@@ -121,7 +123,7 @@ public final class SnapshotStreams {
                         return CompletableFuture.failedFuture(failure);
                     }
                     LOG.warn(
-                            "a copy is made of what this member has; it may lack what was acknowledged: {}",
+                            "taking a snapshot of the local state, which may lack acknowledged writes: {}",
                             GrpcErrors.fromGrpc(failure).getMessage());
                     return CompletableFuture.completedFuture(false);
                 });
@@ -131,7 +133,7 @@ public final class SnapshotStreams {
         try {
             Files.deleteIfExists(file);
         } catch (IOException e) {
-            LOG.warn("snapshot export left behind: file={} reason={}", file, e.toString());
+            LOG.warn("cannot delete a snapshot export: file={} reason={}", file, e.toString());
         }
     }
 }

@@ -1,4 +1,4 @@
-/** Copies of the whole state, streamed to whoever asks for one in whichever protocol. */
+/** Streams snapshots of the whole state to clients, in any protocol. */
 @NullMarked
 package dev.store.server.core.snapshot;
 

@@ -17,7 +17,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** The trusted CAs of one file. */
+/** The trusted CA certificates of one file. */
 record Authorities(List<X509Certificate> certificates, X509ExtendedTrustManager trust) {
     /** @throws TlsException unless the file contains CA certificates and no others */
     static Authorities read(CredentialFile file) {
@@ -25,7 +25,7 @@ record Authorities(List<X509Certificate> certificates, X509ExtendedTrustManager 
         for (X509Certificate authority : certificates) {
             if (authority.getBasicConstraints() < 0) {
                 throw file.wrong(
-                        "holds the certificate of " + Credentials.subject(authority) + ", which is no CA", "CAs only");
+                        "contains the certificate of " + Credentials.subject(authority) + ", which is not a CA", "only CA certificates");
             }
         }
         return new Authorities(certificates, trust(certificates));

@@ -12,7 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a file of certificates, keys or revocations held when it was read. */
+/** The contents of a certificate, key or CRL file at the time it was read. */
 final class CredentialFile {
     private static final int MAX_BYTES = 16 << 20;
 
@@ -26,19 +26,21 @@ final class CredentialFile {
         this.bytes = bytes;
     }
 
-    /** @param setting names the file to people */
+    /**
+     * @param setting the setting that names the file, for error messages
+     */
     static CredentialFile read(String setting, Path path) {
         CredentialFile unread = new CredentialFile(setting, path, new byte[0]);
         try {
             long size = Files.size(path);
             if (size > MAX_BYTES) {
-                throw unread.wrong("holds " + size + " bytes", "at most " + MAX_BYTES);
+                throw unread.wrong("has " + size + " bytes", "at most " + MAX_BYTES);
             }
             return new CredentialFile(setting, path, Files.readAllBytes(path));
         } catch (NoSuchFileException e) {
             throw unread.wrong(
                     "does not exist",
-                    "a PEM file; a path that does not begin with / is one below "
+                    "a PEM file; relative paths are resolved against "
                             + Path.of("").toAbsolutePath());
         } catch (IOException e) {
             throw unread.wrong("cannot be read: " + FileAccess.readFailure(e), "a file that this process may read");
@@ -49,18 +51,18 @@ final class CredentialFile {
         return bytes.clone();
     }
 
-    /** Whether it holds the same as another. */
+    /** Whether another file has the same contents. */
     boolean sameAs(@Nullable CredentialFile other) {
         return other != null && Arrays.equals(bytes, other.bytes);
     }
 
-    /** The certificates of a PEM file, in order; at least one. */
+    /** The certificates of a PEM file, in order. There is at least one. */
     List<X509Certificate> certificates() {
         return PemFile.parse(bytes, this::wrong).certificates();
     }
 
     /**
-     * The private key of a PEM file, which must be that of a certificate.
+     * The private key of a PEM file, which must match the certificate.
      *
      * @param source names the certificate in error messages
      */
@@ -68,7 +70,7 @@ final class CredentialFile {
         return PemFile.parse(bytes, this::wrong).key(certificate, source);
     }
 
-    /** Says to people what is wrong with this file. */
+    /** Creates an exception that describes a problem with this file. */
     TlsException wrong(String problem, String expected) {
         return new TlsException(setting + ": " + path + ": " + problem + " (expected: " + expected + ")");
     }

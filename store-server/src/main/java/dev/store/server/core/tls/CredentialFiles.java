@@ -8,9 +8,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of a node as they were at one moment.
+ * A snapshot of all TLS files of a node.
  *
- * @param revocations null if there is none
+ * @param revocations the CRL file; null if there is none
  * @param providers the CA files of identity providers, by provider name
  */
 record CredentialFiles(

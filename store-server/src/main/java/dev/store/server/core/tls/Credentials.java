@@ -18,13 +18,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node proves itself and knows others by: files that fit each other.
+ * A node's validated TLS material: its own certificate and key, the trusted CAs and the revocation lists.
  *
- * @param chain its certificate, and those between it and its CA
+ * @param chain its certificate, followed by any intermediate certificates
  * @param key the private key of that certificate
  * @param authorities the CAs of members and of clients that are stored users
  * @param providers the CAs of identity providers, by provider name; trusted only for that provider's clients
- * @param revocations lists of certificates that are believed no more
+ * @param revocations the certificate revocation lists (CRLs)
  */
 record Credentials(
         List<X509Certificate> chain,
@@ -38,10 +38,10 @@ record Credentials(
     private static final String CLIENT_USE = "1.3.6.1.5.5.7.3.2";
 
     /**
-     * Makes them of files.
+     * Parses and validates the files.
      *
-     * @param name DNS name that the certificate must have
-     * @throws TlsException if a file cannot be used, or does not fit the others
+     * @param name the DNS name that the certificate must have
+     * @throws TlsException if a file cannot be used, or does not match the others
      */
     static Credentials of(CredentialFiles files, String name, Instant now) {
         List<X509Certificate> chain = files.certificate().certificates();
@@ -62,14 +62,14 @@ record Credentials(
     private static void checkUse(CredentialFile file, X509Certificate own, String name, Instant now) {
         Instant from = own.getNotBefore().toInstant();
         Instant until = own.getNotAfter().toInstant();
-        // These texts must not contain the current time: a problem is reported once two reloads in a row find the same
-        // text.
+        // These messages must not contain the current time: a problem is reported once two reloads in a row produce the
+        // same message.
         if (now.isAfter(until)) {
-            throw file.wrong("has expired at " + until, "a renewed one");
+            throw file.wrong("expired at " + until, "a renewed certificate");
         }
         if (now.isBefore(from)) {
             throw file.wrong(
-                    "is valid from " + from + " on", "a clock that is right, or a certificate that is valid now");
+                    "is not valid before " + from + "", "a correct clock, or a certificate that is valid now");
         }
         List<String> uses;
         try {
@@ -79,20 +79,20 @@ record Credentials(
         }
         if (uses != null && !uses.contains(ANY_USE) && !(uses.contains(SERVER_USE) && uses.contains(CLIENT_USE))) {
             throw file.wrong(
-                    "is not for both servers and clients",
-                    "both uses (serverAuth, clientAuth): members call each other");
+                    "is not valid for both servers and clients",
+                    "the extended key usages serverAuth and clientAuth, because members call each other");
         }
         List<String> names = MemberNames.in(own);
         if (!names.contains(name)) {
             throw file.wrong(
-                    "has the DNS names " + names, name + " among them, or tls.member-name as this cluster's are named");
+                    "has the DNS names " + names, name + " among them, or a tls.member-name that matches this cluster's certificates");
         }
     }
 
-    /** Others will look at it with the same eyes. */
+    /** Checks this node's certificate as its peers will. */
     private void checkOwn(CredentialFiles files) {
         if (isRevoked(chain)) {
-            throw files.certificate().wrong("is revoked by tls.revocations", "another one");
+            throw files.certificate().wrong("is revoked by tls.revocations", "a certificate that is not revoked");
         }
         try {
             authorities.trust().checkServerTrusted(chain.toArray(new X509Certificate[0]), "UNKNOWN");
@@ -102,32 +102,32 @@ record Credentials(
                             "was issued by "
                                     + escaped(chain.get(chain.size() - 1)
                                             .getIssuerX500Principal()
-                                            .getName()) + ", which is none of tls.authorities",
-                            "a certificate of one of "
+                                            .getName()) + ", which is not in tls.authorities",
+                            "a certificate signed by one of "
                                     + authorities.certificates().stream()
                                             .map(Credentials::subject)
-                                            .toList() + ", with those between them");
+                                            .toList() + ", followed by any intermediate certificates");
         }
     }
 
-    /** Whether a certificate, or one that vouches for it, was revoked. */
+    /** Whether any certificate of the chain is revoked. */
     boolean isRevoked(List<X509Certificate> chain) {
         return chain.stream().anyMatch(shown -> revocations.stream().anyMatch(list -> list.isRevoked(shown)));
     }
 
     /**
-     * Why a certificate that was believed once is believed no more; null if it still is. One that has expired since then is: a
-     * clock must not end the connections of a cluster that works.
+     * Why a chain that was accepted earlier is no longer trusted; null if it still is. Expiry is ignored, because a
+     * clock must not close the connections of a working cluster.
      */
     @Nullable
     String disbelief(List<X509Certificate> chain) {
         if (isRevoked(chain)) {
             return "is revoked";
         }
-        return everyAuthority().anyMatch(each -> each.signed(chain)) ? null : "was issued by none of tls.authorities";
+        return everyAuthority().anyMatch(each -> each.signed(chain)) ? null : "was not issued by a CA in tls.authorities";
     }
 
-    /** The same for the certificate of a member, which the CA of an identity provider cannot sign. */
+    /** Whether a member's chain is still trusted. The CAs of identity providers do not count. */
     boolean trustsMember(List<X509Certificate> chain) {
         return !isRevoked(chain) && authorities.signed(chain);
     }
@@ -148,17 +148,17 @@ record Credentials(
                         .toList());
     }
 
-    /** All certificates that other things depend on. */
+    /** The node's own chain and the cluster's CA certificates. */
     Stream<X509Certificate> all() {
         return Stream.concat(chain.stream(), authorities.certificates().stream());
     }
 
-    /** Whom a certificate is about, on one line. */
+    /** The subject of a certificate, on one line. */
     static String subject(X509Certificate certificate) {
         return escaped(certificate.getSubjectX500Principal().getName());
     }
 
-    /** Names may hold anything. */
+    /** Replaces control characters, which a name may contain. */
     static String escaped(String name) {
         return name.replaceAll("\\p{C}", "?");
     }
@@ -172,7 +172,7 @@ record Credentials(
                     .map(X509CRL.class::cast)
                     .toList();
             if (lists.isEmpty()) {
-                throw file.wrong("holds no revocation list", "a CRL, as PEM or DER");
+                throw file.wrong("contains no revocation list", "a CRL, as PEM or DER");
             }
             for (X509CRL list : lists) {
                 checkIssuer(file, list, authorities);
@@ -183,7 +183,10 @@ record Credentials(
         }
     }
 
-    /** Lists of CAs between are taken as they are: only who shows their certificates has those. */
+    /**
+     * Verifies the signature of a CRL. The CRL of an intermediate CA is accepted unverified, because only the peers
+     * that present that CA have its certificate.
+     */
     private static void checkIssuer(CredentialFile file, X509CRL list, List<X509Certificate> authorities) {
         List<X509Certificate> issuers = authorities.stream()
                 .filter(authority -> authority.getSubjectX500Principal().equals(list.getIssuerX500Principal()))
@@ -198,7 +201,7 @@ record Credentials(
                     }
                 });
         if (!signed) {
-            throw file.wrong("was not signed by " + subject(issuers.get(0)), "the list that this CA has issued");
+            throw file.wrong("was not signed by " + subject(issuers.get(0)), "a CRL that this CA has signed");
         }
     }
 

@@ -11,8 +11,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Believes what the credentials of this moment vouch for. An address is not who somebody is: that of a member may change, and
- * is in no certificate.
+ * A trust manager that always uses the node's current CAs and revocation lists. It does not verify host names: a
+ * member's address may change, and its certificate identifies it by name.
  */
 final class CurrentTrust extends X509ExtendedTrustManager {
     private final Supplier<Credentials> credentials;
@@ -20,10 +20,10 @@ final class CurrentTrust extends X509ExtendedTrustManager {
     private final DialedMembers dialed;
 
     /**
-     * Makes one.
+     * Creates a trust manager.
      *
-     * @param members the only ones that are believed; null for everybody with a certificate
-     * @param dialed notes who has answered
+     * @param members accept only member certificates with these names; null to accept any trusted certificate
+     * @param dialed records the certificates of the members that this node connects to
      */
     CurrentTrust(Supplier<Credentials> credentials, @Nullable MemberNames members, DialedMembers dialed) {
         this.credentials = credentials;
@@ -37,8 +37,8 @@ final class CurrentTrust extends X509ExtendedTrustManager {
         }
         if (members != null && !members.fit(chain[0])) {
             throw new CertificateException("the certificate of " + Credentials.subject(chain[0])
-                    + " is not a member's: it has the DNS names " + MemberNames.in(chain[0])
-                    + " (expected: " + members + ", as tls.member-name says)");
+                    + " is not a member certificate: it has the DNS names " + MemberNames.in(chain[0])
+                    + " (expected: " + members + ", as set by tls.member-name)");
         }
     }
 

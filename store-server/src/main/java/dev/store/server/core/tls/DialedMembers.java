@@ -7,8 +7,9 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * The certificates that members have answered with: connections to one whose certificate is believed no more are made anew, and then
- * refused. gRPC does not tell which connection a channel has.
+ * The certificates that other members presented on outgoing connections. When one of them is no longer trusted, all
+ * outgoing connections are reopened, and the handshake with that member then fails. All are reopened because gRPC does
+ * not expose a channel's connection.
  */
 final class DialedMembers {
     private static final int MAX_KEPT = 100;
@@ -27,7 +28,7 @@ final class DialedMembers {
         redials.add(redial);
     }
 
-    /** Looks who is believed no more. */
+    /** Reconnects if any recorded certificate is no longer trusted. */
     void check(Credentials now) {
         boolean gone;
         synchronized (this) {

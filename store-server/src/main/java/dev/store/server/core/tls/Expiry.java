@@ -34,7 +34,7 @@ final class Expiry {
         }
     }
 
-    /** What expires soon, or has. */
+    /** Warnings about certificates that have expired or expire soon, and about stale CRLs. */
     List<String> soon(Credentials now) {
         Instant today = clock.instant();
         Stream<String> certificates = now.all()
@@ -48,7 +48,7 @@ final class Expiry {
                         + Credentials.escaped(list.getIssuerX500Principal().getName())
                         + " is stale: its next update was due at "
                         + list.getNextUpdate().toInstant()
-                        + " (expected: a current one in the file of tls.revocations; the stale one still applies)");
+                        + " (expected: a current CRL in the file of tls.revocations; the stale one still applies)");
         return Stream.concat(certificates, lists).toList();
     }
 
@@ -65,10 +65,13 @@ final class Expiry {
         long days = Duration.between(today, end(certificate)).toDays();
         return "certificate of " + Credentials.subject(certificate)
                 + (end(certificate).isBefore(today) ? " has expired" : " expires in " + days + " days")
-                + ": " + end(certificate) + " (expected: a renewed one in the file of " + files + ")";
+                + ": " + end(certificate) + " (expected: a renewed certificate in the file of " + files + ")";
     }
 
-    /** When the first certificate ends that this node needs; a CA that has ended is only no longer needed. */
+    /**
+     * The earliest future expiry of the certificates that this node needs. A CA that has already expired is ignored, as
+     * no longer needed.
+     */
     static Instant earliest(Credentials credentials, Instant today) {
         return credentials
                 .all()

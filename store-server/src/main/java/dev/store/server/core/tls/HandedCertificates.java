@@ -22,12 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Certificates with their keys that this node hands to others. They are in a folder, as {@code store cert} writes them: {@code
- * NAME.pem} with {@code NAME-key.pem}, and {@code ca.pem} with the authorities. It is looked at while the node runs; files that
- * cannot be used leave those in use that were before.
+ * The certificates and keys that this node distributes to proxies. They are in one directory, as {@code store cert}
+ * writes them: {@code NAME.pem} with {@code NAME-key.pem}, and {@code ca.pem} with the CAs. The directory is polled
+ * while the node runs. If a file is unusable, its previous version stays in use.
  */
 public final class HandedCertificates implements AutoCloseable {
-    /** More would take too much memory, and too long to read. */
+    /** The maximum number of certificates. More would take too much memory, and too long to read. */
     static final int MOST = 1_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(HandedCertificates.class);
@@ -43,7 +43,7 @@ public final class HandedCertificates implements AutoCloseable {
     private final ScheduledExecutorService looking;
     private volatile State state = new State(Map.of(), null, List.of());
 
-    /** Files of one name, which fit each other. Says nothing of what they hold when it is printed. */
+    /** A certificate and its matching key. Its string form reveals neither. */
     public static final class Pair {
         private final CredentialFile certificate;
         private final CredentialFile key;
@@ -53,12 +53,12 @@ public final class HandedCertificates implements AutoCloseable {
             this.key = key;
         }
 
-        /** PEM: the certificate, and those between it and its authority. */
+        /** The certificate and any intermediate certificates, as PEM. */
         public ByteString certificate() {
             return ByteString.copyFrom(certificate.bytes());
         }
 
-        /** PEM: its private key. Nobody but whom the certificate names may see it. */
+        /** The private key, as PEM. Only the certificate's subject may receive it. */
         public ByteString key() {
             return ByteString.copyFrom(key.bytes());
         }
@@ -74,14 +74,14 @@ public final class HandedCertificates implements AutoCloseable {
         this.folder = folder;
         this.members = new MemberNames(memberName);
         this.clock = clock;
-        // A thread of its own: the folder may be on a network that hangs.
+        // A dedicated thread, because the directory may be on a network file system that hangs.
         this.looking = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("store-handed", true));
     }
 
     /**
-     * Reads the folder of a node.
+     * Reads the directory that the settings name.
      *
-     * @return null if its settings name none
+     * @return null if they name none
      * @throws TlsException if it cannot be read
      */
     public static @Nullable HandedCertificates open(TlsSettings settings) {
@@ -95,7 +95,7 @@ public final class HandedCertificates implements AutoCloseable {
         return handed;
     }
 
-    /** Has somebody told, on a thread of its own, whenever files were taken over. */
+    /** Starts polling. The listener runs on the polling thread after each reload. */
     public void follow(Runnable changed) {
         var unused = looking.scheduleWithFixedDelay(
                 () -> {
@@ -104,7 +104,7 @@ public final class HandedCertificates implements AutoCloseable {
                             changed.run();
                         }
                     } catch (RuntimeException e) {
-                        LOG.error("certificates of proxies cannot be looked at", e);
+                        LOG.error("cannot reload the proxy certificates", e);
                     }
                 },
                 LOOK_SECONDS,
@@ -112,23 +112,23 @@ public final class HandedCertificates implements AutoCloseable {
                 TimeUnit.SECONDS);
     }
 
-    /** The certificate of that name; null if there is none. */
+    /** The certificate with this name; null if there is none. */
     public @Nullable Pair of(String name) {
         return state.pairs.get(name);
     }
 
-    /** PEM: those who vouch for others; empty if there is no such file. */
+    /** The CA bundle, as PEM; empty if there is no such file. */
     public ByteString authorities() {
         CredentialFile file = state.authorities;
         return file == null ? ByteString.EMPTY : ByteString.copyFrom(file.bytes());
     }
 
-    /** What is wrong with the files, for people. */
+    /** Describes the problems with the files, for operators. */
     public List<String> problems() {
         return state.problems;
     }
 
-    /** Takes over files that have changed, and says whether there were any. */
+    /** Reloads the files, and returns whether any has changed. */
     boolean look() {
         State before = state;
         State now;
@@ -172,7 +172,7 @@ public final class HandedCertificates implements AutoCloseable {
             }
         }
         if (authorities == null) {
-            problems.add(SETTING + ": " + folder + ": has no ca.pem (expected: the authorities that proxies believe)");
+            problems.add(SETTING + ": " + folder + ": has no ca.pem (expected: the CA certificates that proxies trust)");
         }
         return new State(pairs, authorities, List.copyOf(problems));
     }
@@ -184,16 +184,18 @@ public final class HandedCertificates implements AutoCloseable {
         }
         X509Certificate own = certificate.certificates().get(0);
         if (members.fit(own)) {
-            throw certificate.wrong("is that of a member", "one that lets nobody into the cluster");
+            throw certificate.wrong("is a member certificate", "a certificate that cannot be used to join the cluster");
         }
         if (clock.instant().isAfter(own.getNotAfter().toInstant())) {
-            throw certificate.wrong("has expired at " + own.getNotAfter().toInstant(), "a renewed one");
+            throw certificate.wrong("expired at " + own.getNotAfter().toInstant(), "a renewed certificate");
         }
         var unused = read.key.key(own, certificate.toString());
         return read;
     }
 
-    /** Names of all certificates. Nothing that somebody calls himself ever becomes a path. */
+    /**
+     * Lists the names of all certificates. Paths come only from this listing, never from a name that a client sends.
+     */
     private List<String> names() {
         List<String> names = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*" + CERTIFICATE)) {
@@ -205,10 +207,10 @@ public final class HandedCertificates implements AutoCloseable {
             }
         } catch (IOException e) {
             throw new TlsException(SETTING + ": " + folder + ": cannot be read: " + FileAccess.readFailure(e)
-                    + " (expected: a folder with certificates)");
+                    + " (expected: a directory with certificates)");
         }
         if (names.size() > MOST) {
-            throw new TlsException(SETTING + ": " + folder + ": holds " + names.size()
+            throw new TlsException(SETTING + ": " + folder + ": contains " + names.size()
                     + " certificates (expected: at most " + MOST + ")");
         }
         return names;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Tells by its DNS names whether a certificate is one of a member. */
+/** Recognizes member certificates by their DNS names. */
 final class MemberNames {
     private static final String NAME = "{name}";
     private static final int DNS = 2;
@@ -15,7 +15,9 @@ final class MemberNames {
     private final String form;
     private final Pattern any;
 
-    /** @param form DNS name, in which {@code {name}} stands for that of the member */
+    /**
+     * @param form a DNS name in which {@code {name}} stands for the member's name
+     */
     MemberNames(String form) {
         this.form = form.toLowerCase(Locale.ROOT);
         int at = this.form.indexOf(NAME);
@@ -26,12 +28,12 @@ final class MemberNames {
                                 + Pattern.quote(this.form.substring(at + NAME.length())));
     }
 
-    /** The name that the certificate of a member must have. */
+    /** The DNS name that a member's certificate must have. */
     String of(String member) {
         return form.replace(NAME, member);
     }
 
-    /** Whether a certificate is one of some member. */
+    /** Whether a certificate has the DNS name of any member. */
     boolean fit(X509Certificate certificate) {
         return in(certificate).stream().anyMatch(name -> any.matcher(name).matches());
     }

@@ -42,8 +42,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The encryption of a node's ports, with the certificates of the moment. Its files are taken over while it runs, all together
- * and only if they fit each other.
+ * The TLS configuration of a node's ports, with hot reload. The files are reloaded while the node runs, all together,
+ * and only if they are consistent with each other.
  */
 public final class NodeTls implements MemberTls, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
@@ -81,7 +81,7 @@ public final class NodeTls implements MemberTls, AutoCloseable {
     private @Nullable String problem;
     private volatile @Nullable String lasting;
 
-    /** Made anew with the certificates: none takes up the sessions of another one, whose certificates may be revoked. */
+    /** Recreated on each reload, so that no session is resumed whose certificate may have been revoked since. */
     private record Contexts(SslContext grpc, SslContext http, SslContext dialing) {}
 
     private NodeTls(TlsSettings settings, String node, Map<String, Path> providerAuthorities, Clock clock) {
@@ -107,7 +107,7 @@ public final class NodeTls implements MemberTls, AutoCloseable {
                 new DefaultThreadFactory("store-tls", true));
         handshakes.allowCoreThreadTimeOut(true);
         this.contexts = contexts();
-        // A thread of its own: the folder may be on a network that hangs.
+        // A dedicated thread, because the files may be on a network file system that hangs.
         this.looking = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("store-certificates", true));
         var unused = looking.scheduleWithFixedDelay(this::look, 0, LOOK_SECONDS, TimeUnit.SECONDS);
     }
@@ -118,28 +118,29 @@ public final class NodeTls implements MemberTls, AutoCloseable {
         ClientAuth overHttp = asked == ClientCertificates.NONE ? ClientAuth.NONE : auth;
         try {
             return new Contexts(
-                    // Members come to this port too, and are known by theirs whatever clients do. Clients of gRPC speak
-                    // HTTP/2 only: who could do with HTTP/1 is none, and would be told so by gRPC.
+                    // Members connect to this port too, so it asks for a certificate whatever the setting for clients
+                    // is. ALPN prefers HTTP/1.1, because gRPC clients offer only HTTP/2: a client that offers both is
+                    // not a gRPC client, and gRPC would reject its requests.
                     common(SslContextBuilder.forServer(key).clientAuth(auth), everybody, HTTP_1_1, HTTP_2),
                     common(SslContextBuilder.forServer(key).clientAuth(overHttp), everybody, HTTP_2, HTTP_1_1),
                     common(SslContextBuilder.forClient().keyManager(key), members, HTTP_2));
         } catch (SSLException e) {
-            throw new IllegalStateException("this JDK cannot speak TLS", e);
+            throw new IllegalStateException("this JDK does not support TLS", e);
         }
     }
 
     /**
-     * Reads the files of a node.
+     * Reads a node's TLS files.
      *
-     * @return null if its settings want no encryption
-     * @throws TlsException if they cannot be used
+     * @return null if TLS is off
+     * @throws TlsException if the files cannot be used
      */
     public static @Nullable NodeTls open(TlsSettings settings, String node) {
         return open(settings, node, Map.of());
     }
 
     /**
-     * The same for a node that also accepts the client certificates of identity providers.
+     * Reads the TLS files of a node that also accepts the client certificates of identity providers.
      *
      * @param providerAuthorities their CA files, by provider name
      */
@@ -164,7 +165,9 @@ public final class NodeTls implements MemberTls, AutoCloseable {
                 .build();
     }
 
-    /** Has a connection of the gRPC port served with TLS if it speaks it; to be called before it is read from. */
+    /**
+     * Enables TLS on a connection of the client port, if the client starts a handshake. Call it before the first read.
+     */
     public void serveGrpc(Channel connection) {
         if (settings.clientCertificates() != ClientCertificates.NONE) {
             connection.attr(SERVED_BY).set(this);
@@ -172,13 +175,13 @@ public final class NodeTls implements MemberTls, AutoCloseable {
         connection.pipeline().addFirst(new PlainOrTls(contexts.grpc, this, handshakes));
     }
 
-    /** The same for a connection of the HTTP port. */
+    /** Like {@link #serveGrpc}, for a connection of the HTTP port. */
     public void serveHttp(Channel connection) {
         connection.attr(SERVED_BY).set(this);
         connection.pipeline().addFirst(new PlainOrTls(contexts.http, this, handshakes));
     }
 
-    /** What members are dialed with; null if that is done without TLS. */
+    /** The TLS context for connecting to other members; null if those connections use plain text. */
     public @Nullable SslContext dialing() {
         return dials() ? contexts.dialing : null;
     }
@@ -208,17 +211,17 @@ public final class NodeTls implements MemberTls, AutoCloseable {
         return !chain.isEmpty() && names.fit(chain.get(0)) && credentials.trustsMember(chain);
     }
 
-    /** How far encryption goes. */
+    /** The configured {@code tls.mode}. */
     public TlsMode mode() {
         return settings.mode();
     }
 
-    /** When the first certificate expires that this node needs. */
+    /** The earliest expiry of the certificates that this node needs. */
     public Instant expiresAt() {
         return Expiry.earliest(credentials, clock.instant());
     }
 
-    /** When each certificate ends that this node uses, by whom it is about. */
+    /** The expiry of each certificate that this node uses, by subject. */
     public Map<String, Instant> certificates() {
         return credentials
                 .all()
@@ -228,7 +231,7 @@ public final class NodeTls implements MemberTls, AutoCloseable {
                         (one, other) -> one.isBefore(other) ? one : other));
     }
 
-    /** What is wrong, for people: files that cannot be taken over, certificates that expire soon. */
+    /** Warnings for operators: files that cannot be reloaded, and certificates that expire soon. */
     public List<String> problems() {
         String unusable = lasting;
         List<String> soon = expiry.soon(credentials);
@@ -241,7 +244,7 @@ public final class NodeTls implements MemberTls, AutoCloseable {
         try {
             reload();
         } catch (RuntimeException e) {
-            LOG.error("the files of tls cannot be looked at", e);
+            LOG.error("cannot reload the TLS files", e);
         }
     }
 
@@ -257,15 +260,16 @@ public final class NodeTls implements MemberTls, AutoCloseable {
                 contexts = contexts();
                 generation.incrementAndGet();
                 connections.check();
-                LOG.info("certificates taken over: expires={}", expiresAt());
+                LOG.info("certificates reloaded: expires={}", expiresAt());
             }
             problem = null;
             lasting = null;
         } catch (TlsException e) {
             String found = String.valueOf(e.getMessage());
-            // Who writes one file after the other is not blamed for what is between.
+            // Warn only when the problem persists, because files are inconsistent for a moment while they are replaced
+            // one by one.
             if (found.equals(problem) && !found.equals(lasting)) {
-                LOG.warn("the certificates in use stay, as those in the files cannot be used: {}", found);
+                LOG.warn("keeping the current certificates, because the files cannot be used: {}", found);
                 lasting = found;
             }
             problem = found;

@@ -11,17 +11,17 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells by the first bytes of a connection whether it is encrypted, and leaves: before what speaks gRPC or HTTP, which thus
- * need not know, and whose calls pay nothing if it is not.
+ * Detects from the first bytes of a connection whether it uses TLS, then removes itself. It sits before the gRPC or
+ * HTTP handlers, which therefore need not know about TLS, and it costs plain-text calls nothing.
  */
 final class PlainOrTls extends OptionalSslHandler {
     private final MemberTls connections;
     private final Executor handshakes;
 
     /**
-     * Makes one, for one connection.
+     * Creates the handler for one connection.
      *
-     * @param handshakes does what takes long in one
+     * @param handshakes runs the CPU-intensive steps of the handshake
      */
     PlainOrTls(SslContext context, MemberTls connections, Executor handshakes) {
         super(context);
@@ -34,7 +34,7 @@ final class PlainOrTls extends OptionalSslHandler {
         Channel channel = context.channel();
         SslHandler handler = tls.newHandler(context.alloc(), handshakes);
         MemberTls.Connection connection = connections.begins(String.valueOf(channel.remoteAddress()), () -> {
-            // Past gRPC's handlers, which would first wait for the calls to end.
+            // Bypass gRPC's handlers, which would first wait for the calls to finish.
             ChannelHandlerContext first = channel.pipeline().firstContext();
             var unused = first == null ? channel.close() : first.close();
         });

@@ -9,7 +9,10 @@ import io.netty.util.ReferenceCountUtil;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
-/** Tells whoever comes without TLS, in his own protocol, that it is needed here; lets nothing through. */
+/**
+ * Rejects a plain-text connection, and tells the client in its own protocol that TLS is required. No input is passed
+ * on.
+ */
 final class PlainRefused extends ChannelInboundHandlerAdapter {
     private static final String REASON = "this port takes only connections with TLS (tls.mode: require)";
     private static final String HTTP_1 = "HTTP/1.1 400 Bad Request\r\ncontent-type: text/plain; charset=utf-8\r\n"
@@ -31,7 +34,10 @@ final class PlainRefused extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Not at once: what the other side still sends would be answered with a reset, which can overtake the reason. */
+    /**
+     * Closes after a delay. Data that the client is still sending would trigger a TCP reset, which can overtake the
+     * error message.
+     */
     private static void closeSoon(ChannelHandlerContext context) {
         var unused = context.executor()
                 .schedule(
@@ -52,8 +58,8 @@ final class PlainRefused extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * A connection begins with settings (RFC 9113, 3.4), and ends with a reason (6.8). It is said to be given for all calls:
-     * clients of gRPC send those again, without end, that a server has not looked at.
+     * A SETTINGS frame (RFC 9113, 3.4) followed by a GOAWAY frame with the reason (6.8). The GOAWAY declares all
+     * streams as processed, because gRPC clients retry unprocessed calls without limit.
      */
     private static ByteBuf http2() {
         return Unpooled.buffer()

@@ -21,8 +21,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connections that others have opened with TLS. A handshake takes some 100 KB and a millisecond or two, and whoever
- * begins one need not end it: so few are under way at a time. Those who are slow give way to others.
+ * Tracks incoming TLS connections, limits concurrent handshakes, and closes connections whose certificate is no longer
+ * valid.
+ *
+ * <p>A handshake takes about 100 KB and a millisecond or two, and a client need not finish it. At the limit, the oldest
+ * slow handshake is closed to admit a new one.
  */
 final class TlsConnections {
     static final int MAX_HANDSHAKES = 500;
@@ -85,7 +88,7 @@ final class TlsConnections {
         @Override
         public void refused(Throwable cause) {
             ends(this);
-            // Who only hangs up need not be told of.
+            // A client that merely disconnects is not logged.
             if (!(cause instanceof ClosedChannelException)) {
                 log(from, cause);
             }
@@ -107,7 +110,7 @@ final class TlsConnections {
         return next;
     }
 
-    /** Who has to go for the next one: nobody, the slowest, or itself. */
+    /** Admits a handshake, and returns the connection to close: none, the oldest slow one, or the new one. */
     private synchronized @Nullable Open admit(Open next) {
         Open gone = null;
         if (handshakes.size() >= MAX_HANDSHAKES) {
@@ -126,7 +129,7 @@ final class TlsConnections {
         handshakes.remove(handshake);
     }
 
-    /** Ends those whose certificate is believed no more. */
+    /** Closes the connections whose certificate is no longer trusted. */
     void check() {
         established.forEach(this::check);
     }
@@ -149,14 +152,14 @@ final class TlsConnections {
         if (reason != null) {
             close(connection, reason);
         } else if (connection.member && !isMember.test(connection.chain)) {
-            close(connection, "is no longer that of a member");
+            close(connection, "is no longer a member certificate");
         }
     }
 
     private void close(Open connection, String reason) {
         if (established.remove(connection)) {
             LOG.warn(
-                    "connection ended, as its certificate {}: from={} certificate={}",
+                    "closed a connection because its certificate {}: from={} certificate={}",
                     reason,
                     connection.from,
                     Credentials.subject(connection.chain.get(0)));
@@ -175,7 +178,7 @@ final class TlsConnections {
         }
     }
 
-    /** Who is refused comes again and again. */
+    /** Logs a failed handshake. The log is rate-limited, because rejected clients keep retrying. */
     private void log(String from, Throwable cause) {
         int more;
         synchronized (this) {

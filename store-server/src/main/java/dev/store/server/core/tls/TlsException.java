@@ -1,6 +1,6 @@
 package dev.store.server.core.tls;
 
-/** A file that encryption needs and that cannot be used; the message says which, why, and what to do. */
+/** Thrown when a TLS file cannot be used. The message names the file, the problem and the remedy. */
 public final class TlsException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

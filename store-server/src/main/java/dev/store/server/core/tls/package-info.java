@@ -1,4 +1,4 @@
-/** Certificates of a node: read, renewed while it runs, checked on each connection that is encrypted. */
+/** TLS for a node: loading and reloading certificates, and checking them on each connection. */
 @NullMarked
 package dev.store.server.core.tls;
 

@@ -11,12 +11,15 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Headers that the collector wants, such as a token: read of a file whenever spans are sent, so that it can be replaced. */
+/**
+ * Supplies the HTTP headers for the trace collector, such as a token. The file is read each time spans are exported, so
+ * it can be replaced while the node runs.
+ */
 final class CollectorHeaders implements Supplier<Map<String, String>> {
     private static final Logger LOG = LoggerFactory.getLogger(CollectorHeaders.class);
     private static final int MOST_BYTES = 64 * 1024;
 
-    /** Without those that the HTTP client sets itself. */
+    /** A header line. Headers that the HTTP client sets itself are not accepted. */
     private static final Pattern LINE = Pattern.compile(
             "(?i)(?!(?:host|connection|content-length|content-type|expect|upgrade)\\s*:)([!#$%&'*+.^_`|~0-9a-z-]+)\\s*:"
                     + "\\s*([\\x20-\\x7e]+)");
@@ -43,7 +46,7 @@ final class CollectorHeaders implements Supplier<Map<String, String>> {
                 if (header.matches()) {
                     headers.put(header.group(1), header.group(2));
                 } else if (!line.isBlank()) {
-                    // The line may hold a secret.
+                    // Do not quote the line, which may contain a secret.
                     problem = "line " + number + " (expected: NAME: VALUE)";
                 }
             }
@@ -51,7 +54,7 @@ final class CollectorHeaders implements Supplier<Map<String, String>> {
             problem = e.toString();
         }
         if (!problem.equals(told) && !problem.isEmpty()) {
-            LOG.warn("headers for the collector of traces: tracing.headers={} {}", file, problem);
+            LOG.warn("cannot use the headers for the trace collector: tracing.headers={} {}", file, problem);
         }
         told = problem;
         return headers;

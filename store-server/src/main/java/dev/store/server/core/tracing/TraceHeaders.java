@@ -9,8 +9,8 @@ import io.opentelemetry.context.propagation.TextMapGetter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The headers by which calls say of which span they are a part (<a href="https://www.w3.org/TR/trace-context/">W3C Trace
- * Context</a>). What is none counts as if it was not there.
+ * Reads and writes <a href="https://www.w3.org/TR/trace-context/">W3C Trace Context</a> headers. A malformed header is
+ * ignored.
  */
 final class TraceHeaders {
     static final String PARENT = "traceparent";
@@ -23,7 +23,7 @@ final class TraceHeaders {
 
     private TraceHeaders() {}
 
-    /** Tells one header; null if it is not there. */
+    /** Returns the value of a header; null if it is absent. */
     @FunctionalInterface
     interface Lookup {
         @Nullable
@@ -40,12 +40,12 @@ final class TraceHeaders {
         return of(name -> name.equals(PARENT) ? sent.getParent() : sent.getState());
     }
 
-    /** What headers say; the root if they say nothing. */
+    /** Extracts the parent context from headers; the root context if there is none. */
     static Context of(Lookup headers) {
         return W3CTraceContextPropagator.getInstance().extract(Context.root(), headers, VALUES);
     }
 
-    /** What says that something is a part of a span. */
+    /** The trace context that makes a span the parent of further work. */
     static TraceContext naming(Span span) {
         TraceContext.Builder named = TraceContext.newBuilder();
         W3CTraceContextPropagator.getInstance().inject(Context.root().with(span), named, (carrier, name, value) -> {

@@ -10,9 +10,9 @@ import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.StatusCode;
 
-/** Has spans of HTTP requests begin and end; the calls that are made for them are their parts. */
+/** Creates a span for each HTTP request. The in-process gRPC calls for the request become its children. */
 final class TracedHttp extends SimpleDecoratingHttpService {
-    // Names of OpenTelemetry's conventions for requests.
+    // Attribute names from OpenTelemetry's HTTP semantic conventions.
     private static final AttributeKey<String> METHOD = AttributeKey.stringKey("http.request.method");
     private static final AttributeKey<String> ROUTE = AttributeKey.stringKey("http.route");
     private static final AttributeKey<Long> STATUS = AttributeKey.longKey("http.response.status_code");

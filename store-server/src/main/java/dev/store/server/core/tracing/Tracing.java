@@ -28,8 +28,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends spans to a collector, by OpenTelemetry's SDK: in the background, and those that are too many for it are dropped. Nothing
- * is kept in OpenTelemetry's context, which belongs to a thread.
+ * Exports spans to a collector with the OpenTelemetry SDK. Spans are sent in the background, and dropped if the export
+ * queue is full. The trace context is passed explicitly, never through OpenTelemetry's thread-local context.
  */
 public final class Tracing implements CallTracer, TracedChanges, AutoCloseable {
     private static final Duration DELAY = Duration.ofSeconds(1);
@@ -40,7 +40,7 @@ public final class Tracing implements CallTracer, TracedChanges, AutoCloseable {
     private static final AttributeKey<String> MEMBER = AttributeKey.stringKey("service.instance.id");
     private static final AttributeKey<String> VERSION = AttributeKey.stringKey("service.version");
 
-    // Names of OpenTelemetry's conventions for calls.
+    // Attribute names from OpenTelemetry's RPC semantic conventions.
     private static final AttributeKey<String> SYSTEM = AttributeKey.stringKey("rpc.system");
     private static final AttributeKey<String> METHOD_SERVICE = AttributeKey.stringKey("rpc.service");
     private static final AttributeKey<String> METHOD = AttributeKey.stringKey("rpc.method");
@@ -50,11 +50,11 @@ public final class Tracing implements CallTracer, TracedChanges, AutoCloseable {
     private final Tracer tracer;
 
     /**
-     * Begins to send spans.
+     * Starts the exporter.
      *
-     * @param endpoint base URL of the collector
-     * @param member name of this node
-     * @param version of the program
+     * @param endpoint the base URL of the collector
+     * @param member the name of this node
+     * @param version the server version
      */
     public Tracing(String endpoint, TracingSettings settings, String member, String version) {
         OtlpHttpSpanExporterBuilder exporter = OtlpHttpSpanExporter.builder()
@@ -74,7 +74,8 @@ public final class Tracing implements CallTracer, TracedChanges, AutoCloseable {
     @Override
     public @Nullable Timed begin(MethodDescriptor<?, ?> method, Metadata headers) {
         Context caller = TraceHeaders.of(headers);
-        // What lasts as long as its caller wants is a part of something, or says nothing.
+        // Trace a stream only as part of the client's trace. The client decides how long it lasts, so its duration
+        // alone means nothing.
         if (method.getType() != MethodDescriptor.MethodType.UNARY && caller == Context.root()) {
             return null;
         }
@@ -88,12 +89,12 @@ public final class Tracing implements CallTracer, TracedChanges, AutoCloseable {
         return new CallSpan(span);
     }
 
-    /** Has the requests of an HTTP service traced. */
+    /** Decorates an HTTP service with tracing. */
     public HttpService of(HttpService service) {
         return new TracedHttp(service, this);
     }
 
-    /** Begins the span of a call; null if it is not traced. */
+    /** Starts the span of a call; returns null if the call is not sampled. */
     @Nullable
     Span begin(String name, Context caller) {
         Span span = tracer.spanBuilder(name)
@@ -147,7 +148,7 @@ public final class Tracing implements CallTracer, TracedChanges, AutoCloseable {
         }
     }
 
-    /** What is under way is sent; who does not take it in time does not hold the node up. */
+    /** Flushes the pending spans. A slow collector delays shutdown only until a short timeout. */
     @Override
     public void close() {
         provider.shutdown().join(LAST_WORDS.toMillis(), TimeUnit.MILLISECONDS);

@@ -1,4 +1,4 @@
-/** Tells a collector how long the parts of calls took. */
+/** Distributed tracing of gRPC calls, HTTP requests and writes, exported with OpenTelemetry. */
 @NullMarked
 package dev.store.server.core.tracing;
 

@@ -8,7 +8,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One watch of a stream: stands in the stream's queue whenever it may have something to say, at most once. */
+/**
+ * One watch on a stream. It enters the stream's ready queue whenever it may have output, and is in the queue at most
+ * once.
+ */
 public final class OpenWatch {
     private final long id;
     private final String namespace;
@@ -19,9 +22,9 @@ public final class OpenWatch {
     private boolean closed;
 
     /**
-     * Makes the watch; {@link #open} starts it.
+     * Creates the watch. Call {@link #open} to start it.
      *
-     * @param queue takes the watch in when it has something to say
+     * @param queue receives the watch when it may have output
      */
     public OpenWatch(long id, String namespace, Consumer<OpenWatch> queue) {
         this.id = id;
@@ -30,9 +33,9 @@ public final class OpenWatch {
     }
 
     /**
-     * Opens the watcher; to be called once.
+     * Opens the watcher. Call it once.
      *
-     * @param closed is told when the watch ends
+     * @param closed runs when the watch is closed
      */
     public void open(WatchHub hub, WatchSpec spec, Runnable closed) {
         whenClosed = closed;
@@ -40,7 +43,7 @@ public final class OpenWatch {
         readable();
     }
 
-    /** Number of the watch on its stream. */
+    /** The id of the watch within its stream. */
     public long id() {
         return id;
     }
@@ -50,22 +53,22 @@ public final class OpenWatch {
         return namespace;
     }
 
-    /** The next output, or null if there is none now. The watch must have been taken from the queue before. */
+    /** The next output, or null if there is none yet. Call it only after taking the watch from the queue. */
     public @Nullable WatchOutput poll(int maxBytes) {
-        // Before looking, so that what arrives afterwards queues the watch again.
+        // Clear the flag before polling, so that a later event queues the watch again.
         queued.set(false);
         Watcher open = watcher;
         return closed || open == null ? null : open.poll(maxBytes);
     }
 
-    /** Puts the watch at the end of the queue, unless it stands there. */
+    /** Appends the watch to the queue, unless it is already there. */
     public void readable() {
         if (queued.compareAndSet(false, true)) {
             queue.accept(this);
         }
     }
 
-    /** Asks for progress once the watch is up to date. */
+    /** Requests a progress notification once the watch has caught up. */
     public void requestProgress() {
         Watcher open = watcher;
         if (open != null) {
@@ -74,7 +77,7 @@ public final class OpenWatch {
         }
     }
 
-    /** Ends the watch. */
+    /** Closes the watch. */
     public void close() {
         if (!closed) {
             closed = true;

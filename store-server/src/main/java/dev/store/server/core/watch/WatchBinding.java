@@ -14,10 +14,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * A service whose only method is a watch, bound by hand because its responses are frames of already encoded events, and its
- * open streams.
+ * Binds a gRPC service whose only method is a watch, and tracks its open streams. The binding is manual because the
+ * responses are frames of already serialized events.
  *
- * @param <Q> requests
+ * @param <Q> the request type
  */
 public final class WatchBinding<Q extends Message> {
     private final ServiceDescriptor generated;
@@ -28,22 +28,22 @@ public final class WatchBinding<Q extends Message> {
     private final WriteAhead writeAhead = new WriteAhead();
     private final Set<WatchPump<Q>> streams = ConcurrentHashMap.newKeySet();
 
-    /** Makes a stream. */
+    /** Creates the stream of a call. */
     public interface Factory<Q> {
         /**
-         * Makes the stream of a call.
+         * Creates a stream.
          *
-         * @param caller who opened it
-         * @param whenEnded to be told when the stream holds nothing any more
+         * @param caller the caller that opened it
+         * @param whenEnded called when the stream has released its resources
          */
         WatchPump<Q> make(Caller caller, ServerCallStreamObserver<WatchFrame> call, Consumer<WatchPump<Q>> whenEnded);
     }
 
     /**
-     * A binding of the generated service and its method.
+     * Creates a binding for a generated service and its watch method.
      *
      * @param via the interface that it belongs to, see {@link Caller}
-     * @param rule lets requests pass that the stream refuses by itself
+     * @param rule the method's rule; it must pass denied requests on to the stream, which rejects them individually
      */
     public WatchBinding(
             ServiceDescriptor generated,
@@ -58,7 +58,7 @@ public final class WatchBinding<Q extends Message> {
         this.factory = factory;
     }
 
-    /** The service for a gRPC server. */
+    /** The service definition for a gRPC server. */
     public ServerServiceDefinition definition() {
         return new ServiceMethods(generated, via)
                 .open(
@@ -69,7 +69,7 @@ public final class WatchBinding<Q extends Message> {
                 .bound();
     }
 
-    /** Ends all streams once what was announced before has been written. */
+    /** Closes all streams after their pending events have been written. */
     public void stop() {
         streams.forEach(WatchPump::stop);
     }

@@ -10,9 +10,9 @@ import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A response of a watch whose events were encoded once, long before, for all watches that receive them: only the head
- * (watch id, revision, marks) is encoded for this watch. On the wire it is an ordinary message, as the order of fields does
- * not matter there.
+ * A watch response whose events were serialized once for all watches that receive them. Only the head (watch id,
+ * revision, flags) is serialized per watch. On the wire it is an ordinary protobuf message, because the order of fields
+ * does not matter.
  */
 public final class WatchFrame implements EncodedResponse {
     public static final EncodedMarshaller<WatchFrame> MARSHALLER =
@@ -28,27 +28,27 @@ public final class WatchFrame implements EncodedResponse {
         this.namespace = namespace;
     }
 
-    /** A message without lists. */
+    /** A frame without pre-serialized events. */
     public static WatchFrame of(MessageLite message) {
         return of(message, ByteString.EMPTY);
     }
 
     /**
-     * A message of any protocol.
+     * A frame for any protocol.
      *
-     * @param head the message without its lists
-     * @param lists encoded fields that follow
+     * @param head the message without its repeated fields
+     * @param lists the serialized repeated fields, which follow the head
      */
     public static WatchFrame of(MessageLite head, ByteString lists) {
         return new WatchFrame(head.toByteArray(), lists, null);
     }
 
-    /** The same with a head that is encoded already. */
+    /** A frame whose head is already serialized. */
     public static WatchFrame of(byte[] encodedHead, ByteString lists) {
         return new WatchFrame(encodedHead, lists, null);
     }
 
-    /** The same frame for a stream whose watches may be in different namespaces. */
+    /** Returns this frame tagged with its namespace, for a stream whose watches may be in different namespaces. */
     public WatchFrame in(String watched) {
         return new WatchFrame(head, lists, watched);
     }

@@ -11,20 +11,21 @@ import dev.store.server.core.grpc.Gate;
 import java.util.function.Function;
 
 /**
- * Which watches there may be.
+ * The limits and permission checks for new watches.
  *
- * @param perStream most on one stream
- * @param perMember most on this member
- * @param gate knows who may see which keys
- * @param perNamespace counts one more watch of a namespace, and returns what takes it off again; fails if there are too many
+ * @param perStream the maximum number of watches on one stream
+ * @param perMember the maximum number of watches on this member
+ * @param gate the authorizer
+ * @param perNamespace charges a watch to a namespace's quota and returns the action that releases it; fails if the
+ *     quota is exceeded
  */
 public record WatchLimits(int perStream, int perMember, Gate gate, Function<String, Runnable> perNamespace) {
-    /** Throws if a caller may not see all of these keys of its namespace. */
+    /** Throws unless the caller may read all of these keys in its namespace. */
     public void demand(Caller caller, KeySelector keys) {
         gate.rights(caller).demand(Demand.read(AccessKind.ACCESS_KIND_KEYS, caller.namespace(), NameSpan.of(keys)));
     }
 
-    /** Throws if one more would be too many. */
+    /** Throws if one more watch would exceed a limit. */
     public void check(int onStream, int onMember) {
         if (onStream >= perStream) {
             throw new StoreException(

@@ -11,31 +11,31 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One gRPC stream with its watches, in whichever protocol.
+ * Base class of a gRPC stream that multiplexes watches, in any protocol.
  *
- * <p>The pump goes round the watches that have something to say, so that a busy one does not starve the others. What is not
- * written stays in the watchers, which bound it; the next request is only taken from the connection when the one before
- * has been dealt with.
+ * <p>The pump serves the ready watches round-robin, so that a busy watch does not starve the others. Unwritten events
+ * stay in the watchers, whose buffers are bounded. The next request is read from the connection only after the previous
+ * one has been handled.
  *
- * @param <Q> requests
+ * @param <Q> the request type
  */
 public abstract class WatchPump<Q> extends RequestStream<Q, WatchFrame> {
     private static final int FRAME_BYTES = 128 * 1024;
-    /** After so many frames other streams get their turn on the thread. */
+    /** After this many frames, the stream yields the thread to other streams. */
     private static final int FRAMES_PER_TURN = 64;
 
     private final Consumer<? super WatchPump<Q>> whenEnded;
     private final Queue<OpenWatch> readable = new ConcurrentLinkedQueue<>();
-    /** Only touched by the pump. */
+    /** Accessed only by the pump. */
     private final ArrayDeque<WatchFrame> answers = new ArrayDeque<>();
 
-    /** The only watch that may write at present, if any. Only touched by the pump. */
+    /** The only watch that may write at present, if any. Accessed only by the pump. */
     private @Nullable OpenWatch reserved;
 
     /**
-     * Makes the stream; {@link #start} takes its first request.
+     * Creates the stream. Call {@link #start} to read its first request.
      *
-     * @param whenEnded is told when the stream holds nothing any more
+     * @param whenEnded called when the stream has released its resources
      */
     protected WatchPump(
             ServerCallStreamObserver<WatchFrame> call, Executor executor, Consumer<? super WatchPump<Q>> whenEnded) {
@@ -43,21 +43,21 @@ public abstract class WatchPump<Q> extends RequestStream<Q, WatchFrame> {
         this.whenEnded = whenEnded;
     }
 
-    /** Does what is asked for. */
+    /** Handles one request. */
     protected abstract void handle(Q request);
 
-    /** Writes what a watch says. */
+    /** Writes one output of a watch. */
     protected abstract void emit(OpenWatch watch, WatchOutput output);
 
-    /** Ends all watches. */
+    /** Closes all watches. */
     protected abstract void closeWatches();
 
-    /** Has an answer to a request written before anything of the watches. */
+    /** Queues the response to a request. It is written before any further watch output. */
     protected final void answer(WatchFrame frame) {
         answers.add(frame);
     }
 
-    /** Has a watch say what it has to say in its turn; may be called by any thread. */
+    /** Queues a watch that may have output. Any thread may call this. */
     protected final void enqueue(OpenWatch watch) {
         readable.add(watch);
         wake();
@@ -117,7 +117,7 @@ public abstract class WatchPump<Q> extends RequestStream<Q, WatchFrame> {
         }
     }
 
-    /** Returns false if the watch has nothing yet; it wakes the pump when it has. */
+    /** Returns false if the watch has no output yet. The watch wakes the pump when it has some. */
     private boolean writeReserved(OpenWatch watch) {
         readable.remove(watch);
         WatchOutput output = watch.poll(FRAME_BYTES);

@@ -1,4 +1,4 @@
-/** Streams of watches in whichever protocol: many on one stream, each event written as it was encoded once. */
+/** Watch streams for any protocol. Many watches share one stream, and each event is serialized only once. */
 @NullMarked
 package dev.store.server.core.watch;
 

@@ -21,8 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Has nodes of its own serve a little of everything, so that bin/store can have the JVM archive what a server loads. Prints
- * {@code trained}, and ends with 0, if all of it went well. Its argument names a folder that it makes, and leaves behind.
+ * The training run for the server's class data sharing (AppCDS) archive. It starts a cluster and exercises each feature
+ * briefly, so that bin/store can have the JVM archive the classes that a server loads. On success it prints
+ * {@code trained} and exits with 0. Its argument names a directory, which it creates and does not delete.
  */
 public final class Training {
     private static final long LONGEST_SECONDS = 240;
@@ -32,8 +33,8 @@ public final class Training {
 
     public static void main(String[] args) throws IOException {
         CompletableFuture<Void> trained = new CompletableFuture<>();
-        // Whoever starts a server waits for this: rather no archive than a very long wait. On a busy machine it takes a
-        // minute and more, but without an archive each start there does too.
+        // The user who starts a server waits for this run, and no archive is better than a very long wait. On a busy
+        // machine training takes over a minute, but so does every start without an archive.
         CompletableFuture.delayedExecutor(LONGEST_SECONDS, TimeUnit.SECONDS).execute(() -> {
             if (!trained.isDone()) {
                 Runtime.getRuntime().halt(1);

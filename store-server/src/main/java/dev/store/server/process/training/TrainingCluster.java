@@ -17,8 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Three nodes in this process, for what only followers, or only leaders of somebody, load. One of them was started again as
- * nodes in the field are: from a file of settings, with data, as the node of the whole process. So they end with the process.
+ * A three-node cluster in this process, so that training also loads the classes that only followers and their leader
+ * use. One node is restarted as in production: from a settings file, with existing data, as a standalone process. The
+ * nodes therefore run until the process exits.
  */
 final class TrainingCluster {
     private static final int SIZE = 3;
@@ -33,7 +34,7 @@ final class TrainingCluster {
         this.ports = ports;
     }
 
-    /** Returns when all nodes know a leader and have what it had. */
+    /** Starts the cluster, and returns when all nodes know a leader and have caught up. */
     static TrainingCluster start(Path folder) throws IOException {
         TrainingCluster cluster = new TrainingCluster(Files.createDirectory(folder), FreePorts.take(2 * SIZE));
         for (int i = 0; i < SIZE; i++) {
@@ -48,7 +49,7 @@ final class TrainingCluster {
         return cluster;
     }
 
-    /** Starts a follower again; returns its address for clients. */
+    /** Restarts a follower, and returns its client endpoint. */
     String restartFollower() throws IOException {
         int follower = leads(nodes.get(0)) ? 1 : 0;
         nodes.get(follower).close();
@@ -62,7 +63,7 @@ final class TrainingCluster {
         return clientEndpoint(follower);
     }
 
-    /** The leader's address for clients. */
+    /** The leader's client endpoint. */
     String leader() {
         return clientEndpoint(IntStream.range(0, SIZE)
                 .filter(i -> leads(nodes.get(i)))
@@ -75,7 +76,7 @@ final class TrainingCluster {
     }
 
     private Map<String, String> settings(int i) {
-        // Shorter than a node in the field has: nobody here is far away.
+        // Shorter election timeouts than in production, because all nodes are local.
         return Map.of(
                 "raft.election-timeout-min", "300ms",
                 "raft.election-timeout-max", "600ms",

@@ -1,4 +1,4 @@
-/** Shows the JVM what a node loads, so that it can keep it ready in an archive. */
+/** The training run that records which classes a node loads, for the JVM's class data sharing (AppCDS) archive. */
 @NullMarked
 package dev.store.server.process.training;
 
