@@ -62,7 +62,7 @@ class AccessRecoveryTest {
                         .create("root", "correct horse", "administrator")
                         .join();
                 admin.access().tokens().revoke("lost").join();
-                assertThatThrownBy(() -> replaced.kv().get("kept").join()).hasMessageContaining("not known");
+                assertThatThrownBy(() -> replaced.kv().get("kept").join()).hasMessageContaining("token is unknown");
             }
         }
     }

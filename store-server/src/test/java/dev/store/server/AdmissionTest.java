@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests which calls a node serves before it has any state. */
 @Timeout(120)
 class AdmissionTest {
     private static final GetRequest LOCAL = GetRequest.newBuilder()
@@ -121,7 +122,7 @@ class AdmissionTest {
         StoreException error = GrpcErrors.fromGrpc(catchThrowable(call));
         assertThat(error.code()).as(error.toString()).isEqualTo(ErrorCode.NOT_READY);
         assertThat(error)
-                .hasMessageContaining("waits to be added")
+                .hasMessageContaining("is waiting to be added")
                 .hasMessageContaining("store member add n2 --client");
     }
 }

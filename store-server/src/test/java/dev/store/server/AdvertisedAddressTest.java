@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests a cluster whose advertised Raft addresses differ from its listen addresses. */
 @Timeout(120)
 class AdvertisedAddressTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
@@ -23,7 +24,7 @@ class AdvertisedAddressTest {
     @TempDir
     Path folder;
 
-    /** What is advertised belongs to the forwarders: a member that tried to open it could not start. */
+    /** The advertised ports belong to the TCP proxies, so a member that tried to listen on one could not start. */
     @Test
     void membersListenOnOneRaftAddressAndAreReachedByAnother() throws IOException {
         try (TestCluster cluster = TestCluster.startBehindForwarders(folder, 3)) {

@@ -11,12 +11,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Who asks cannot be left out: there is one place where a command begins, and services are told by their binding. */
+/**
+ * Checks in the sources that the caller cannot be omitted: only a {@code Caller} starts a command, and every public
+ * service receives its caller from its binding.
+ */
 class CallerRulesTest {
     private static final Pattern COMMAND_BEGUN = Pattern.compile(
             "(?<![\\w.])(dev\\.store\\.raft\\.v1\\.)?Command\\s*\\.\\s*(newBuilder|getDefaultInstance)\\b");
 
-    /** What gRPC generates hands over the request alone. */
+    /** gRPC's generated base classes pass only the request. */
     private static final Pattern GENERATED_SERVICE = Pattern.compile("extends \\w+\\.\\w+ImplBase\\b");
 
     @Test

@@ -12,7 +12,7 @@ import java.util.function.BiConsumer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What the Java client calls may close the client, wherever it is called. */
+/** Tests that any callback of the Java client may close the client. */
 class ClosedFromWithinTest extends OneNode {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -31,7 +31,7 @@ class ClosedFromWithinTest extends OneNode {
             client.leases().revoke(lease.id()).join();
         });
 
-        @SuppressWarnings("ImmutableEnumChecker") // without state
+        @SuppressWarnings("ImmutableEnumChecker") // The field is stateless.
         private final BiConsumer<StoreClient, Runnable> register;
 
         Callback(BiConsumer<StoreClient, Runnable> register) {
@@ -58,7 +58,7 @@ class ClosedFromWithinTest extends OneNode {
                 client.close();
                 closed.complete(null);
             });
-            // Whoever follows keys hears of this.
+            // Triggers the callbacks of key watches.
             other.kv().put("k", "v").join();
 
             assertThat(closed).succeedsWithin(PATIENCE);

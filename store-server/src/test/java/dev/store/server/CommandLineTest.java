@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests the parsing of the arguments of {@code store server}. */
 class CommandLineTest {
     @Test
     void flagsTakeTheirValueAttachedOrFromTheNextWord() {

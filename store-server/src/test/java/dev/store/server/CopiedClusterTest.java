@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests that a cluster started on copied data directories stays separate from the original. */
 @Timeout(120)
 class CopiedClusterTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("greeting");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whoever follows something at a member that is cut off from the others goes on elsewhere, and misses nothing. */
+/** Tests that subscribers on a partitioned member move to another member and miss no change. */
 @Timeout(120)
 class CutOffMemberTest {
     @TempDir

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the watchdog for direct memory. */
 class DirectMemoryWatchTest {
     private final List<OutOfMemoryError> noticed = new ArrayList<>();
     private long left = 100 << 20;

@@ -24,7 +24,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
-/** DNS on a node whose background thread is blocked, as it is during a long compaction. */
+/** Tests DNS on a node whose background thread is blocked, as it is during a long compaction. */
 @Timeout(60)
 class DnsThreadTest {
     @Test

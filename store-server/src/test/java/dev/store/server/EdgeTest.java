@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the port itself does, whatever the call. */
+/** Tests the behaviour of the client port that does not depend on the service: reflection and the connection limit. */
 @Timeout(60)
 class EdgeTest {
     private static final int CONNECTIONS = 3;
@@ -94,7 +94,7 @@ class EdgeTest {
         assertThat(status(node.channel())).isEqualTo("n1");
         List<ManagedChannel> others = new ArrayList<>();
         try {
-            // One that only asks for members takes no place.
+            // A connection that makes only peer calls uses no slot.
             ManagedChannel member = connect(others);
             assertThatThrownBy(
                             () -> MemberGrpc.newBlockingStub(member).following(FollowingRequest.getDefaultInstance()))
@@ -109,7 +109,7 @@ class EdgeTest {
                 assertThat(failure).hasMessageContaining("connections: more than " + CONNECTIONS);
             });
 
-            // Members are served: it is only asked which cluster it belongs to.
+            // Peer calls are still served: this one fails only because it names no cluster.
             assertThatThrownBy(
                             () -> MemberGrpc.newBlockingStub(tooMany).following(FollowingRequest.getDefaultInstance()))
                     .hasMessageContaining("cluster of the caller");

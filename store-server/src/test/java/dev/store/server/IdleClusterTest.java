@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Followers of an idle cluster, which hear of the last entry's commit by the next heartbeat if by nothing else. */
+/** Tests that followers of an idle cluster learn of the last commit without waiting for the next heartbeat. */
 class IdleClusterTest {
-    /** A heartbeat comes each 20 s. */
+    /** Heartbeats are 20 s apart. */
     private static final Map<String, String> RARE_HEARTBEATS = Map.of(
             "raft.election-timeout-min", "40s", "raft.election-timeout-max", "50s", "peer.propose-timeout", "60s");
 
@@ -32,7 +32,10 @@ class IdleClusterTest {
 
     private TestCluster started;
 
-    /** If the votes of the first election are split, the next one is 40 s away. A new cluster has a leader sooner. */
+    /**
+     * After a split vote in the first election, the next election is 40 s away. Starting a new cluster is faster than
+     * waiting.
+     */
     @BeforeEach
     void start() throws IOException {
         for (int attempt = 1; ; attempt++) {

@@ -14,12 +14,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The build's own rules on sources that break them: one for each direction that is forbidden inside the server. */
+/**
+ * Runs the build's import rules on sources that violate them, with one source for each forbidden dependency inside the
+ * server.
+ */
 @Timeout(120)
 class ImportRulesTest {
     private static final Path RULES = Path.of("..", "config", "checkstyle");
 
-    /** Importing package, and what it must not import. */
+    /** An importing package, and a class that it must not import. */
     private static final Map<String, String> FORBIDDEN = Map.ofEntries(
             Map.entry("settings", "service.kv.KvModule"),
             Map.entry("core.http", "compat.etcd.EtcdModule"),
@@ -34,7 +37,7 @@ class ImportRulesTest {
             Map.entry("compat.spring", "process.training.Training"),
             Map.entry("console", "service.access.AccessModule"));
 
-    /** Importing package, and what it may import. */
+    /** An importing package, and a class that it may import. */
     private static final Map<String, String> ALLOWED = Map.of(
             "service.other", "core.module.ServerModule",
             "service.kv.ranges", "service.kv.KvService",

@@ -9,6 +9,7 @@ import java.io.ObjectInputStream;
 import org.apache.ratis.util.IOUtils;
 import org.junit.jupiter.api.Test;
 
+/** Tests that Java deserialization is disabled. */
 class JavaObjectsTest {
     @Test
     void notEvenAnErrorOfAnotherMemberIsMadeOfBytes() throws IOException {

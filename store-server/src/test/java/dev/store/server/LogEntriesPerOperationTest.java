@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.Test;
 
-/** Each log entry costs a sync on a majority, so the common operations must need only one. */
+/** Tests that each common operation needs only one log entry, because every entry costs an fsync on a quorum. */
 class LogEntriesPerOperationTest extends OneNode {
     private static final Duration TTL = Duration.ofMinutes(5);
 
@@ -49,7 +49,7 @@ class LogEntriesPerOperationTest extends OneNode {
         }
     }
 
-    /** The least of several counts, because the node appends entries of its own now and then. */
+    /** The minimum of several counts, because the node occasionally appends internal entries. */
     private long entriesOf(IntConsumer operation) {
         long least = Long.MAX_VALUE;
         for (int i = 0; i < 10; i++) {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a face gets that says nothing but what it answers. */
+/** Tests what a minimal module gets from the node: the caller, health status, limits and metrics. */
 @Timeout(60)
 class ModuleTest {
     private StoreServer node;

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests how a node opens its default and its explicitly configured HTTP port. */
 @Timeout(60)
 class NodeHttpTest {
     private static final Endpoint ANY = new Endpoint("127.0.0.1", 0);

@@ -65,7 +65,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every call of one real node, and every limit: at it, and one past it. */
+/** Tests every call on one real node, and every limit both at its value and just above it. */
 @Timeout(60)
 class OneNodeTest {
     @TempDir
@@ -303,7 +303,7 @@ class OneNodeTest {
 
         StoreException failure = failure(call);
 
-        // The server's answer and the caller's deadline race where the server waits for all of the deadline.
+        // The server's response races with the client's deadline when the server waits for the whole deadline.
         if (code != ErrorCode.REVISION_NOT_REACHED || failure.code() != ErrorCode.DEADLINE_EXCEEDED) {
             assertThat(failure.code()).as(failure.getMessage()).isEqualTo(code);
             assertThat(failure).hasMessageContaining(message);
@@ -323,7 +323,7 @@ class OneNodeTest {
                         node.channel(), raw, CallOptions.DEFAULT, new byte[] {(byte) 0xff, 1, 2, 3}));
 
         assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
-        assertThat(failure).hasMessageContaining("request: no protobuf message of this method");
+        assertThat(failure).hasMessageContaining("request: not a valid protobuf message for this method");
         assertThat(node.revision()).isEqualTo(before);
         node.kv().put(put(key("after"), value(1)));
     }

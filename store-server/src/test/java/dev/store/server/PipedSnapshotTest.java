@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests reading a snapshot from a pipe. */
 @Timeout(60)
 class PipedSnapshotTest {
     @Test

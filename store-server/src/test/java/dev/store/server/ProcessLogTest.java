@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
+/** Tests log levels, the forwarding of library logs, and the detection of out-of-memory errors in log events. */
 class ProcessLogTest {
     private final java.util.logging.Logger root = LogManager.getLogManager().getLogger("");
     private final Handler[] before = root.getHandlers();

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Programs that launch or embed a node keep compiling and linking. */
+/** Checks that programs that launch or embed a node keep compiling and linking. */
 class ReleasedEntryPointsTest {
     @Test
     void everyReleasedPublicMethodKeepsItsSignature() {

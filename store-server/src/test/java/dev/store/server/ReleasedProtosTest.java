@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** What programs speak and what is stored: numbers, names and types of fields, methods and values only ever come. */
+/** Checks that the wire and storage formats stay compatible: fields, methods and enum values are only ever added. */
 class ReleasedProtosTest {
     private static final List<ServiceDescriptor> SERVICES = List.of(
             dev.store.api.v1.KVGrpc.getServiceDescriptor(),

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests {@code store snapshot restore}. */
 @Timeout(120)
 class RestoreCommandTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");

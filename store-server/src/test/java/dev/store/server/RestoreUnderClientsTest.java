@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An application that lives through restores, to an older state, at the addresses that it knows. */
+/** Tests a client that keeps running while the cluster is restored to an older state at the same addresses. */
 @Timeout(180)
 class RestoreUnderClientsTest {
     private static final Duration LONG = Duration.ofSeconds(30);
@@ -77,7 +77,7 @@ class RestoreUnderClientsTest {
         app.maintenance().snapshot(backup).join();
     }
 
-    /** Puts a new cluster, made of the backup, in the place of the running one. */
+    /** Replaces the running cluster with a new one that is restored from the backup. */
     private void restoreAs(String name) throws IOException {
         Node node = cluster.node(0);
         node.stop();
@@ -217,7 +217,7 @@ class RestoreUnderClientsTest {
             restoreAs("second");
             sizes.clear();
 
-            // The backup knows one of them, and that one by a lease that has ended.
+            // The backup contains one of the instances, with a lease that has since been revoked.
             TestCluster.await("both instances again", () -> sizes.contains(2));
         }
     }
@@ -225,7 +225,7 @@ class RestoreUnderClientsTest {
     @Test
     void holdersOfLocksAreToldAndTokensRiseThroughEachRestore() throws Exception {
         LockSpec spec = LockSpec.exclusive("door").ttl(Duration.ofSeconds(12));
-        // The lease that the locks of a client share is older than the backup, and so would live on.
+        // The lease that a client's locks share is older than the backup, so it would survive the restore.
         HeldLock shared = app.locks()
                 .lock(LockSpec.exclusive("other").ttl(Duration.ofSeconds(12)))
                 .join();
@@ -248,7 +248,7 @@ class RestoreUnderClientsTest {
                 .isGreaterThan(last);
     }
 
-    /** Notes its name when it begins, and then the keys of all that it is told. */
+    /** Records its name when the watch is created, and then the key of every event. */
     private record Keys(Set<String> seen, String name) implements WatchListener {
         @Override
         public void onCreated(long startRevision) {

@@ -42,9 +42,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Passwords and tokens are nowhere but with those who know them, whatever is done with them and however much is logged. */
+/** Tests that passwords and tokens never reach logs, stored data or errors, at any log level. */
 class SecretsTest {
-    /** All passwords of the test, and all tokens. */
+    /** Matches all passwords of the test, and all tokens. */
     private static final Pattern SECRET = Pattern.compile("canary-[a-z]+|st[ot]_[A-Za-z0-9_-]{43}");
 
     @TempDir
@@ -178,12 +178,12 @@ class SecretsTest {
         }
     }
 
-    /** Keeps the lines that tell a secret. */
+    /** Collects the log lines that contain a secret. */
     private final class Found extends AppenderBase<ILoggingEvent> {
         private volatile int seen;
 
         @Override
-        @SuppressWarnings("NonAtomicVolatileUpdate") // one at a time
+        @SuppressWarnings("NonAtomicVolatileUpdate") // Logback calls this under a lock.
         protected void append(ILoggingEvent line) {
             seen++;
             String text = line.getLoggerName() + ": " + line.getFormattedMessage()

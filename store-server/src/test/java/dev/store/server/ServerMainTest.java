@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the output and exit codes of {@code store server}. */
 class ServerMainTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -27,7 +28,9 @@ class ServerMainTest {
     @TempDir
     Path folder;
 
-    /** A node ends its process where a thread dies or memory runs out; this one has other tests to run. */
+    /**
+     * Removes the JVM-wide handlers with which a node exits on a fatal error, because this JVM runs other tests too.
+     */
     @AfterEach
     void theProcessBelongsToTheTestsAgain() {
         Thread.setDefaultUncaughtExceptionHandler(null);
@@ -134,7 +137,7 @@ class ServerMainTest {
         assertThat(run("server", "--client.listen=127.0.0.1:0", "--raft.listen=127.0.0.1:0", "--node.data=" + file))
                 .isEqualTo(ExitCode.DATA_UNWRITABLE);
 
-        assertThat(text(err)).contains("node.data: " + file + " is a file (expected: a folder)");
+        assertThat(text(err)).contains("node.data: " + file + " is a file (expected: a directory)");
     }
 
     @Test

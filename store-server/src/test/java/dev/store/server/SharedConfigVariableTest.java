@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code STORE_CONFIG} names either the settings of a node or the contexts of the command line. */
+/** Tests that {@code STORE_CONFIG} may name either the settings of a node or the contexts of the command line. */
 class SharedConfigVariableTest {
     private final CommandLine command = CommandLine.parse(List.of());
 

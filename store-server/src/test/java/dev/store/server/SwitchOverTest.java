@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rights are turned on while a cluster serves, as docs/operations/security.md says it. */
+/** Tests enabling access control on a cluster under load, as docs/operations/security.md describes it. */
 @Timeout(120)
 class SwitchOverTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -46,7 +46,7 @@ class SwitchOverTest {
         try (TestCluster cluster = TestCluster.start(folder, 3, Map.of());
                 StoreClient administrator = client(cluster).build()) {
             Load unknown = new Load(client(cluster));
-            assertThat(whyAForgedStreamIsRefused(cluster.node(0))).contains("member \"n2\" does not vouch for it");
+            assertThat(whyAForgedStreamIsRefused(cluster.node(0))).contains("member \"n2\" did not confirm that it made this call");
             administrator
                     .access()
                     .users()
@@ -66,8 +66,8 @@ class SwitchOverTest {
             known.close();
 
             assertThat(failures).isEmpty();
-            assertThat(whyAForgerIsRefused(cluster.node(0), "n2")).contains("member \"n2\" does not vouch for it");
-            assertThat(whyAForgerIsRefused(cluster.node(0), "n9")).contains("member \"n9\" does not vouch for it");
+            assertThat(whyAForgerIsRefused(cluster.node(0), "n2")).contains("member \"n2\" did not confirm that it made this call");
+            assertThat(whyAForgerIsRefused(cluster.node(0), "n9")).contains("member \"n9\" did not confirm that it made this call");
         }
     }
 
@@ -83,7 +83,7 @@ class SwitchOverTest {
                 catchThrowable(() -> ClientCalls.blockingUnaryCall(call, RequestBatch.getDefaultInstance())));
     }
 
-    /** Who calls as a member, with all that a client can know, would have the rights of anybody. */
+    /** A client that could pose as a member, using only public information, would have every user's permissions. */
     private static String whyAForgerIsRefused(Node node, String member) {
         return String.valueOf(catchThrowable(() -> MemberGrpc.newBlockingStub(node.channel())
                 .withDeadlineAfter(PATIENCE)
@@ -104,7 +104,7 @@ class SwitchOverTest {
                 .timeout(PATIENCE);
     }
 
-    /** Puts and gets, one after the other, until it is closed. */
+    /** Alternates puts and gets until it is closed. */
     private final class Load {
         private final StoreClient client;
         private final AtomicLong calls = new AtomicLong();
@@ -129,7 +129,7 @@ class SwitchOverTest {
             }
         }
 
-        /** Returns when some more calls were served. */
+        /** Returns after some more calls have succeeded. */
         void goOn() {
             long target = calls.get() + 20;
             TestCluster.await("calls are served: " + failures, () -> calls.get() >= target);

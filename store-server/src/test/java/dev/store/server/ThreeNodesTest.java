@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+/** Tests replication, leadership and membership changes on three real nodes. */
 @Timeout(120)
 class ThreeNodesTest {
     @RegisterExtension

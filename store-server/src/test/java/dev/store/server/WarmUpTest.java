@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+/** Tests the warm-up of the request path. */
 @Timeout(120)
 class WarmUpTest {
     @RegisterExtension

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a watch does where something is too large, too slow or too old. */
+/** Tests watches with oversized revisions, slow consumers and compacted start revisions. */
 @Timeout(60)
 class WatchBoundsTest {
     private static final int PARTS = 10;

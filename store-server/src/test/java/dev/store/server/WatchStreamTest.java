@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the requests and responses of a watch stream. */
 @Timeout(60)
 class WatchStreamTest {
     @TempDir

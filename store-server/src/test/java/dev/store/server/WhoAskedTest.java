@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** What is shown of a change names the client that asked for it, not the member that forwarded it to the leader. */
+/** Tests that a write is attributed to the client that made it, not to the member that forwarded it to the leader. */
 @Timeout(120)
 class WhoAskedTest {
     private static final String CLIENT = "127.0.0.7";

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Which member gets the writes of the Java client. */
+/** Tests which member the Java client sends its writes to. */
 @Timeout(120)
 class WritesToLeaderTest {
     @RegisterExtension

@@ -1,8 +1,8 @@
 package dev.store.server.interfaces;
 
-/** An interface by which services are found. */
+/** Looks up services through one interface. */
 @FunctionalInterface
 interface Finder {
-    /** Whether an instance is shown as one that may be called; each service has one instance at most. */
+    /** Whether the service has an instance that may be called. Each service has at most one instance. */
     boolean finds(String service) throws Exception;
 }

@@ -11,7 +11,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 
-/** Requests to a node over HTTP. */
+/** A small HTTP client for a test node. */
 final class HttpCalls {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -23,7 +23,7 @@ final class HttpCalls {
         url = "http://" + endpoint;
     }
 
-    /** What is there; a missing node if there is nothing. */
+    /** Gets a JSON document; a missing node if the resource does not exist. */
     JsonNode get(String path) throws IOException, InterruptedException {
         HttpResponse<String> response = answer("GET", path, "");
         return response.statusCode() == 404

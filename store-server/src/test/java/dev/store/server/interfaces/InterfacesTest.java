@@ -39,7 +39,9 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
-/** One registry, whichever interface asks: an instance comes, falls ill, recovers and leaves in all of them. */
+/**
+ * Tests that all interfaces share one registry: an instance registers, fails, recovers and deregisters in all of them.
+ */
 @Timeout(60)
 class InterfacesTest {
     private static final String ENDPOINTS = "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment";
@@ -247,7 +249,7 @@ class InterfacesTest {
     }
 
     private static void comesAndGoes(String service, Registrar registrar) throws Exception {
-        // The only instance of a service would be shown also while it is ill.
+        // Otherwise the protection threshold would keep the only instance of a service visible while it is unhealthy.
         var unused = node().discovery()
                 .setPolicy(SetPolicyRequest.newBuilder()
                         .setService(service)
@@ -256,9 +258,9 @@ class InterfacesTest {
         registrar.register(service);
         assertSeen(service, true, "registered");
         registrar.fail(service);
-        assertSeen(service, false, "reported as ill");
+        assertSeen(service, false, "reported as unhealthy");
         registrar.recover(service);
-        assertSeen(service, true, "reported as well");
+        assertSeen(service, true, "reported as healthy");
         registrar.remove(service);
         assertSeen(service, false, "removed");
     }

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Large answers of each interface over HTTP are held to the memory of answers. */
+/** Tests that the large responses of each HTTP interface count against the response memory budget. */
 @Timeout(120)
 class LargeAnswersOverHttpTest {
     private static final AnswerMemory MEMORY = AnswerMemory.ofProcess();
@@ -113,7 +113,7 @@ class LargeAnswersOverHttpTest {
         List<CompletableFuture<HttpResponse<String>>> waiting;
         try {
             waiting = Stream.generate(() -> get(path)).limit(4).toList();
-            TestCluster.await("who waits for room", MEMORY::isWaitedFor);
+            TestCluster.await("a request that waits for memory", MEMORY::isWaitedFor);
 
             assertThat(get("/v1/health/service/none").join().statusCode()).isEqualTo(200);
             assertThat(waiting).noneMatch(CompletableFuture::isDone);

@@ -1,16 +1,16 @@
 package dev.store.server.interfaces;
 
-/** An interface by which instances are registered. */
+/** Registers instances through one interface. */
 interface Registrar {
-    /** Registers the only instance of a service, which is well. */
+    /** Registers the only instance of a service, as healthy. */
     void register(String service) throws Exception;
 
-    /** Says that it is ill. */
+    /** Reports the instance as unhealthy. */
     void fail(String service) throws Exception;
 
-    /** Says that it is well again. */
+    /** Reports the instance as healthy again. */
     void recover(String service) throws Exception;
 
-    /** Takes it away. */
+    /** Deregisters the instance. */
     void remove(String service) throws Exception;
 }

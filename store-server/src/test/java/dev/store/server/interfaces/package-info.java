@@ -1,4 +1,4 @@
-/** What is registered by one interface, seen by all others. */
+/** Tests that span several protocols, such as that an instance registered through one is visible through all others. */
 @NullMarked
 package dev.store.server.interfaces;
 

@@ -24,7 +24,10 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
-/** Calls go where {@link ServiceModel} says, whoever chooses; by weight, and not to those that do not answer. */
+/**
+ * Checks that the server and client-side load balancers choose the instances that {@link ServiceModel} predicts,
+ * respect weights, and avoid unresponsive instances.
+ */
 final class BalancersModel implements Model {
     private static final int SERVICES = 10;
 
@@ -73,14 +76,14 @@ final class BalancersModel implements Model {
                 .instances()) {
             named.add(instance.id());
         }
-        Model.expect(named.equals(called), "a member names %s of %s, and not %s", named, service, called);
+        Model.expect(named.equals(called), "a member resolves %s of %s instead of %s", named, service, called);
         BalancerOptions near = BalancerOptions.of(Balancing.ROUND_ROBIN).inZone("z1", "r1");
         Path folder = world.folder("last-known");
         try (ServiceBalancer balancer = services.lastKnown(folder).balancer(service, near)) {
             Set<String> picked = picked(balancer);
-            Model.expect(picked.equals(called), "a balancer calls %s of %s, and not %s", picked, service, called);
+            Model.expect(picked.equals(called), "a balancer calls %s of %s instead of %s", picked, service, called);
             if (alsoAlone) {
-                TestCluster.await("a file of what is known", () -> hasFile(folder));
+                TestCluster.await("the cache file", () -> hasFile(folder));
             }
         }
         if (alsoAlone) {
@@ -90,7 +93,7 @@ final class BalancersModel implements Model {
                 Set<String> picked = picked(balancer);
                 Model.expect(
                         picked.equals(called),
-                        "without a member, a balancer calls %s of %s, and not %s",
+                        "without a member, a balancer calls %s of %s instead of %s",
                         picked,
                         service,
                         called);
@@ -141,12 +144,15 @@ final class BalancersModel implements Model {
                 picked.add(balancer.pick().instance().id());
             }
         } catch (StoreException e) {
-            Model.expect(e.code() == ErrorCode.INSTANCE_NOT_FOUND, "a balancer says %s", e);
+            Model.expect(e.code() == ErrorCode.INSTANCE_NOT_FOUND, "a balancer fails with %s", e);
         }
         return picked;
     }
 
-    /** Whatever the weights were before: of as many calls as the weights have parts, each gets its own. */
+    /**
+     * Checks that each instance gets its share of as many calls as the weights add up to, whatever the weights were
+     * before.
+     */
     private static void shareByWeight(ServicesClient services, String service, Random random) {
         try (ServiceBalancer balancer = services.balancer(service, options(Balancing.WEIGHTED, random, () -> 0))) {
             for (int scale : new int[] {10_000, 10}) {
@@ -184,7 +190,9 @@ final class BalancersModel implements Model {
         return calls;
     }
 
-    /** One of three accepts calls and never answers, the others take a millisecond: it gets less than its share. */
+    /**
+     * Checks that an instance that never responds gets less than its share. The two others take a millisecond per call.
+     */
     private static void avoidWhoHangs(ServicesClient services, String service, Random random) {
         AtomicLong clock = new AtomicLong();
         String hangs = "" + random.nextInt(3);
@@ -199,7 +207,7 @@ final class BalancersModel implements Model {
                     pick.succeeded();
                 }
             }
-            Model.expect(hung < 100, "%d of 300 calls go to one of three that does not answer", hung);
+            Model.expect(hung < 100, "%d of 300 calls go to the unresponsive one of three instances", hung);
         }
     }
 

@@ -10,7 +10,10 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Barriers open with all of their parties, and nobody waits for one that has gone; latches open with the last countdown. */
+/**
+ * Checks that a barrier opens for all of its parties or for none, that no party waits for one that has left, and that a
+ * latch opens with the last countdown.
+ */
 final class BarriersModel implements Model {
     private static final int ROUNDS = 25;
 
@@ -34,7 +37,7 @@ final class BarriersModel implements Model {
         int atMostMs = 30 + random.nextInt(60);
         for (int party = 0; party < parties; party++) {
             Barrier barrier = clients.get(party % clients.size()).barrier(name, parties);
-            // Those who come last do so just when the first ones have had enough.
+            // The last parties arrive just as the first ones time out.
             CompletableFuture<Void> enters = barrier.enter(Duration.ofMillis(atMostMs + (party == 0 ? 0 : 200)));
             barriers.add(barrier);
             entered.add(mayGiveUp ? Model.perhapsGivenUp(enters, random) : enters);
@@ -52,7 +55,7 @@ final class BarriersModel implements Model {
             Model.expect(
                     left.isEmpty() || left.size() == parties, "%d of %d have passed %s", left.size(), parties, name);
         }
-        // Who has gone at the moment of the opening is looked for again after 15 s.
+        // A party that left just as the barrier opened is detected after 15 s.
         boolean out = CompletableFuture.allOf(left.toArray(CompletableFuture<?>[]::new))
                 .completeOnTimeout(null, 40, TimeUnit.SECONDS)
                 .thenApply(done -> left.stream().allMatch(CompletableFuture::isDone))
@@ -83,7 +86,7 @@ final class BarriersModel implements Model {
             boolean ended = wait.handle((done, failure) -> true)
                     .completeOnTimeout(false, 20, TimeUnit.SECONDS)
                     .join();
-            Model.expect(ended, "%s is open, and somebody waits", name);
+            Model.expect(ended, "%s is open, but a client is still waiting", name);
         }
         latch.delete().join();
     }

@@ -25,14 +25,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publications, rollbacks, deletions and gray releases in any order, while instances follow them over connections that break and
- * with listeners that fail, held against {@link EntryModel}.
+ * Checks random sequences of publications, rollbacks, deletions and canary releases against {@link EntryModel}. The
+ * subscribers have unreliable connections and failing listeners.
  */
 final class ConfigurationModel implements Model {
     private static final int STEPS = 200;
     private static final List<String> INSTANCES = List.of("i-0", "i-1", "i-2");
 
-    /** An instance, and what it was told. */
+    /** A subscribing instance, with the versions that it has received. */
     private static final class Follower {
         private final String instance;
         private final Map<String, EntryModel> models;
@@ -65,7 +65,10 @@ final class ConfigurationModel implements Model {
             return version == null || version.deleted() ? null : version.text();
         }
 
-        /** Nothing that it was not meant to see, nothing twice, in order; and every version that was ever the newest one. */
+        /**
+         * Checks that it received only versions that targeted it, in order and without duplicates, including every
+         * version that was ever the newest.
+         */
         void check() {
             models.forEach((name, model) -> {
                 List<Long> numbers = told.getOrDefault(name, List.of());
@@ -73,12 +76,12 @@ final class ConfigurationModel implements Model {
                 int at = 0;
                 for (long number : numbers) {
                     int found = meant.subList(at, meant.size()).indexOf(number);
-                    Model.expect(found >= 0, "%s was told %s of %s, meant was %s", instance, numbers, name, meant);
+                    Model.expect(found >= 0, "%s received %s of %s, but its targets were %s", instance, numbers, name, meant);
                     at += found + 1;
                 }
                 Model.expect(
                         numbers.containsAll(model.inForce()),
-                        "%s was told %s of %s, in force were %s",
+                        "%s received %s of %s, but the active versions were %s",
                         instance,
                         numbers,
                         name,
@@ -123,7 +126,7 @@ final class ConfigurationModel implements Model {
                 read(operator, group + "/" + name, model, random);
             }
             for (Follower follower : followers) {
-                TestCluster.await(follower.instance + " sees what it is meant to", follower::isUpToDate);
+                TestCluster.await(follower.instance + " has its target version", follower::isUpToDate);
                 follower.check();
             }
         } finally {
@@ -144,7 +147,7 @@ final class ConfigurationModel implements Model {
                         () -> model.publish(text));
             }
             case 4 -> {
-                // A hundred are kept.
+                // A hundred versions are kept.
                 long to = model.last() - random.nextInt(50);
                 String old = model.text(to);
                 if (old != null) {
@@ -180,12 +183,12 @@ final class ConfigurationModel implements Model {
         }
     }
 
-    /** Does something, which must be refused as it is said, or give the number that the model gives. */
+    /** Runs a write, which must be rejected or return a version exactly as the model predicts. */
     private static void same(
             @Nullable ErrorCode refusal, Supplier<CompletableFuture<Long>> change, Supplier<Long> model) {
         Object is = outcome(change.get());
         Object meant = refusal == null ? model.get() : refusal;
-        Model.expect(is.equals(meant), "a change gives %s, and not %s", is, meant);
+        Model.expect(is.equals(meant), "a write returns %s instead of %s", is, meant);
     }
 
     private static Object outcome(CompletableFuture<?> call) {
@@ -201,8 +204,8 @@ final class ConfigurationModel implements Model {
         String text = model.seenBy(instance);
         Object meant = text == null ? ErrorCode.CONFIG_NOT_FOUND : text;
         Object seen = outcome(config.seenBy(entry, Identity.of(instance)).thenApply(ConfigVersion::text));
-        Model.expect(seen.equals(meant), "%s sees \"%s\" of %s, and not \"%s\"", instance, seen, entry, meant);
-        // What has changed last: from the version that was in force before, aborted ones are passed over.
+        Model.expect(seen.equals(meant), "%s sees \"%s\" of %s instead of \"%s\"", instance, seen, entry, meant);
+        // The default diff is against the previously active version. Aborted versions are skipped.
         List<Long> inForce = model.inForce();
         Object diff = outcome(config.diff(entry, 0, 0));
         Model.expect(

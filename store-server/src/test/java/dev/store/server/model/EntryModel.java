@@ -8,9 +8,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What configuration promises of one entry: how its versions are numbered, who sees which, and what is refused. */
+/**
+ * The reference model of one configuration entry: how versions are numbered, which instance sees which version, and
+ * which writes are rejected.
+ */
 final class EntryModel {
-    /** By number; null for a deletion. */
+    /** The contents by version; null for a deletion. */
     private final TreeMap<Long, @Nullable String> texts = new TreeMap<>();
 
     private final Map<String, List<Long>> meant = new HashMap<>();
@@ -37,7 +40,7 @@ final class EntryModel {
         return texts.get(number);
     }
 
-    /** What an instance is meant to see; null if the entry does not exist for it. */
+    /** The content that an instance should see; null if the entry does not exist for it. */
     @Nullable
     String seenBy(String instance) {
         return texts.get(numberFor(instance));
@@ -47,17 +50,17 @@ final class EntryModel {
         return gray != 0 && chosen.equals(instance) ? gray : newest;
     }
 
-    /** All that an instance was ever meant to see, in order; 0 where there was nothing. */
+    /** Every version that ever targeted an instance, in order; 0 where the entry did not exist. */
     List<Long> meantFor(String instance) {
         return meant.getOrDefault(instance, List.of());
     }
 
-    /** Versions that were the newest one at some time. */
+    /** The versions that were the newest at some time. */
     List<Long> inForce() {
         return inForce;
     }
 
-    /** Why a change of the newest version is refused; null if it is not. */
+    /** Why a write to the newest version is rejected; null if it is accepted. */
     @Nullable
     ErrorCode refusal(@Nullable Long expected) {
         if (expected != null && expected != newest()) {
@@ -66,7 +69,7 @@ final class EntryModel {
         return gray != 0 ? ErrorCode.GRAY_ACTIVE : null;
     }
 
-    /** Publishes a text, or null for a deletion; gives the number of the newest version. */
+    /** Publishes a content, or a deletion for null. Returns the newest version. */
     long publish(@Nullable String text) {
         if (text == null || !text.equals(texts.get(newest))) {
             newest = add(text);
@@ -93,7 +96,7 @@ final class EntryModel {
         return gray;
     }
 
-    /** Ends the gray release; gives its version. */
+    /** Promotes or aborts the canary release, and returns its version. */
     long endGray(boolean promoted) {
         long ended = gray;
         if (promoted) {

@@ -24,7 +24,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Locks or permits: nobody holds what excludes another's, and whoever stops waiting, in whatever way, leaves nothing behind. */
+/**
+ * Checks locks and semaphores: mutual exclusion holds, and a client that stops waiting in any way leaves nothing
+ * behind.
+ */
 final class LocksModel implements Model {
     private static final int THREADS = 8;
     private static final int STEPS = 25;
@@ -57,12 +60,12 @@ final class LocksModel implements Model {
                         case TOGETHER -> LockSpec.shared(name);
                         case PERMIT -> LockSpec.permit(name, PERMITS);
                     };
-            // Longer than anybody looks for what has stayed behind: nothing is mended by the end of a lease.
+            // Longer than the test waits for leftovers, so that lease expiry cannot hide one.
             return spec.ttl(Duration.ofMinutes(2));
         }
     }
 
-    /** What may be held at the same time, and in which order. */
+    /** Checks which grants may be held at the same time, and the order of their fencing tokens. */
     private static final class Held {
         private final Queue<String> broken = new ConcurrentLinkedQueue<>();
         private int alone;
@@ -80,7 +83,7 @@ final class LocksModel implements Model {
                 case TOGETHER -> together++;
                 case PERMIT -> permits++;
             }
-            hold(alone <= 1 && (alone == 0 || together == 0), alone + " alone beside " + together);
+            hold(alone <= 1 && (alone == 0 || together == 0), alone + " exclusive holders and shared holders: " + together);
             hold(permits <= PERMITS, permits + " permits");
         }
 
@@ -140,11 +143,11 @@ final class LocksModel implements Model {
         held.granted(kind, lock);
         Model.pause(random, 5);
         if (lock.owner().equals(owner)) {
-            // Whoever has it gets it again, and gives back his own share of it only.
+            // The lock is reentrant for its owner, and closing the second grant releases only that grant.
             got(mine.lock(spec.owner(owner)), held).ifPresent(HeldLock::close);
             held.hold(
                     mine.verify(name, lock.token()).join(),
-                    "token " + lock.token() + " was given back by another call of " + owner);
+                    "token " + lock.token() + " was released by another call of " + owner);
         }
         held.givenBack(kind);
         if (random.nextBoolean()) {
@@ -154,7 +157,7 @@ final class LocksModel implements Model {
         }
     }
 
-    /** Processes that end while they wait, or hold what they have just got: all of it ends with their leases. */
+    /** Closes clients while they wait or just after a grant. Their leases must release everything. */
     private void closeWhileWaiting(World world, String name, Random random) {
         for (int i = 0; i < 3; i++) {
             try (StoreClient process = world.another()) {
@@ -165,9 +168,9 @@ final class LocksModel implements Model {
         }
     }
 
-    /** While one call waits, another one of the same owner only tries: it takes nothing away. */
+    /** Checks that a try-lock by the same owner does not displace a waiting call. */
     private static @Nullable HeldLock askedTwice(LockClient mine, LockSpec spec, Held held, Random random) {
-        // For so long that it has its turn also on a busy machine.
+        // Long enough to be granted even on a busy machine.
         CompletableFuture<HeldLock> waits = mine.lock(spec.atMost(Duration.ofSeconds(10)));
         Model.pause(random, 10);
         got(mine.tryLock(spec.atMost(Duration.ZERO)), held)
@@ -176,18 +179,18 @@ final class LocksModel implements Model {
         return got(waits, held).orElse(null);
     }
 
-    /** What was waited for; empty if it was given up, or not granted in time. */
+    /** The result of a wait; empty if it was cancelled or timed out. */
     private static <T> Optional<T> got(CompletableFuture<T> asked, Held held) {
         try {
             return Optional.of(asked.join());
         } catch (CompletionException | CancellationException e) {
             Throwable cause = GrpcErrors.unwrap(e);
-            held.hold(isNoAnswer(cause), "asked, and got " + cause);
+            held.hold(isNoAnswer(cause), "the request failed with " + cause);
             return Optional.empty();
         }
     }
 
-    /** Whether it was given up, was not granted in time, or nobody could be asked for so long. */
+    /** Whether the call was cancelled, timed out, or could not reach a member in time. */
     private static boolean isNoAnswer(Throwable cause) {
         ErrorCode code = GrpcErrors.fromGrpc(cause).code();
         return cause instanceof CancellationException
@@ -197,7 +200,7 @@ final class LocksModel implements Model {
                 || code.retryable();
     }
 
-    /** Asks for what nobody else wants, and so knows well when the grant is about to come. */
+    /** Cancels a request just as it is granted. The lock is uncontended, so the time of the grant is predictable. */
     private void giveUpAtTheGrant(World world, String names, Random random) {
         LockClient mine = world.steady().locks();
         Kind kind = kinds.iterator().next();
@@ -207,7 +210,7 @@ final class LocksModel implements Model {
             CompletableFuture<HeldLock> lock = mine.lock(kind.of(names + step % NAMES));
             LockSupport.parkNanos((long) (grantNanos * (0.7 + 0.4 * random.nextDouble())));
             if (lock.cancel(true)) {
-                // It would have come a little later.
+                // The grant would have come a little later.
                 grantNanos += grantNanos / 20;
             } else {
                 grantNanos = Math.max(500_000, Math.min(grantNanos, System.nanoTime() - asked) * 19 / 20);
@@ -222,7 +225,7 @@ final class LocksModel implements Model {
     private static void awaitNobody(World world, String name) {
         LockClient locks = world.steady().locks();
         try {
-            TestCluster.await("nobody at " + name, () -> {
+            TestCluster.await("no holder or waiter of " + name, () -> {
                 LockState state = locks.describe(name).join();
                 return state.holders().isEmpty() && state.waiters().isEmpty();
             });

@@ -5,13 +5,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** What a face may answer, and applications that hold it to that. What one seed does has no part in what the next one does. */
+/**
+ * A model-based test of one service: random client workloads, checked against the service's guarantees. Runs with
+ * different seeds are independent.
+ */
 interface Model {
-    /** Plays once; an {@link AssertionError} says which promise was broken. */
+    /** Runs the workload for one seed. An {@link AssertionError} names the violated guarantee. */
     void play(World world, long seed) throws Exception;
 
-    /** Fails unless a promise was kept. */
-    @SuppressWarnings("AnnotateFormatMethod") // the annotation is no dependency
+    /** Fails unless a guarantee holds. */
+    @SuppressWarnings("AnnotateFormatMethod") // The annotation is not a dependency.
     static void expect(boolean kept, String otherwise, Object... values) {
         if (!kept) {
             throw new AssertionError(String.format(otherwise, values));
@@ -22,7 +25,7 @@ interface Model {
         LockSupport.parkNanos(random.nextLong(atMostMs * 1_000_000L));
     }
 
-    /** Gives a wait up by chance, in one way or another, perhaps in the moment in which it ends. */
+    /** Abandons a wait at random, in one of several ways, possibly just as it completes. */
     static <T> CompletableFuture<T> perhapsGivenUp(CompletableFuture<T> asked, Random random) {
         switch (random.nextInt(4)) {
             case 0 -> {
@@ -33,13 +36,13 @@ interface Model {
                 return asked.orTimeout(1 + random.nextInt(30), TimeUnit.MILLISECONDS);
             }
             default -> {
-                // It waits as long as it said.
+                // Let it wait until its own timeout.
             }
         }
         return asked;
     }
 
-    /** Runs something on a thread of its own. */
+    /** Runs a task on a new thread. */
     static CompletableFuture<Void> beside(Runnable task) {
         return CompletableFuture.runAsync(task, run -> new Thread(run, "model").start());
     }

@@ -2,7 +2,7 @@ package dev.store.server.model;
 
 import java.util.function.Supplier;
 
-/** What applications meet of a server, each with the model that it is held against. */
+/** The features that have a model-based test, each with its model. */
 enum ModelKind {
     LOCKS(LocksModel::locks),
     SEMAPHORES(LocksModel::semaphores),
@@ -12,7 +12,7 @@ enum ModelKind {
     CONFIGURATION(ConfigurationModel::new),
     SUBSCRIPTIONS(SubscriptionsModel::new);
 
-    @SuppressWarnings("ImmutableEnumChecker") // without state
+    @SuppressWarnings("ImmutableEnumChecker") // The field is stateless.
     private final Supplier<Model> model;
 
     ModelKind(Supplier<Model> model) {

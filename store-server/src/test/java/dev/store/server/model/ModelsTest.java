@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each face for some seconds; {@code bin/jepsen models} goes on for as long as one likes. */
+/** Runs each model for a few seconds. {@code bin/jepsen models} runs them for any length of time. */
 @Timeout(120)
 @ExtendWith(Seeds.class)
 class ModelsTest {

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionException;
 import java.util.regex.Pattern;
 
 /**
- * Plays one seed after the other, as {@code bin/jepsen models} has it. Which seed comes next is kept for each face, so that it can
- * go on there.
+ * The main class of {@code bin/jepsen models}, which runs consecutive seeds. It saves the next seed of each model, so
+ * that a later run can continue there.
  */
 final class Play {
     private static final int FRAMES = 12;
@@ -32,9 +32,9 @@ final class Play {
     }
 
     /**
-     * Ends with 1 if a promise was broken, with 2 if no face has such a name, with 3 if the server does not start.
+     * Exits with 1 if a guarantee was violated, 2 if no model matches, and 3 if the server does not start.
      *
-     * @param args pattern of the faces' names, first seed (-1 to go on), seconds for each face, and a folder
+     * @param args a pattern for model names, the first seed (-1 to continue), the seconds per model, and a directory
      */
     public static void main(String[] args) throws IOException {
         Pattern only = Pattern.compile(args[0]);
@@ -70,7 +70,7 @@ final class Play {
             broken = true;
             System.out.println(
                     name(face) + ": BROKEN by seed " + seed + ", after " + (seed - begin) + " others: " + text(e));
-            // Whoever goes on does so behind it.
+            // The next run continues after the failing seed.
             Files.writeString(next, (seed + 1) + "\n");
         }
     }

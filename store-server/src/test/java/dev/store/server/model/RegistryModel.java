@@ -19,14 +19,14 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applications describe their instance again and again, and start anew, while the cluster forgets it at any moment: in the end it
- * is there as its application has described it last.
+ * Checks that the registry converges to each application's latest description of its instance. Applications update
+ * their instances and restart, while the cluster drops instances at random moments.
  */
 final class RegistryModel implements Model {
     private static final int STEPS = 10;
     private static final int APPLICATIONS = 6;
 
-    /** What one application has said, and been told to have taken effect. */
+    /** An application, with the instance state that the cluster has acknowledged to it. */
     private static final class Application implements AutoCloseable {
         private final World world;
         private final String service;
@@ -60,7 +60,7 @@ final class RegistryModel implements Model {
                     change(present);
                 }
             } catch (CompletionException e) {
-                // The cluster had forgotten it: what was said has not taken effect.
+                // The cluster had dropped the instance, so the update did not take effect.
                 Model.expect(
                         GrpcErrors.fromGrpc(e).code() == ErrorCode.INSTANCE_NOT_FOUND,
                         "%s changes its instance, and gets %s",
@@ -84,7 +84,7 @@ final class RegistryModel implements Model {
                 }
                 case 5 -> {
                     services().register(registration(9_999)).cancel(true);
-                    // Nobody knows whether that came too late, so what comes next decides.
+                    // The outcome is unknown, so register again to get a known state.
                     register();
                 }
                 case 6 -> {
@@ -119,22 +119,22 @@ final class RegistryModel implements Model {
             draining = false;
         }
 
-        /** Another process takes its place, before the old one ends in good order or without a word. */
+        /** Replaces the application's process with a new one, before the old one shuts down or crashes. */
         private void startAnew(RegisteredInstance old) {
             StoreClient before = client;
             client = world.another();
-            // Else it might bring its instance back, if that is forgotten just now.
+            // Otherwise the old process might register again if the instance is dropped just now.
             old.letGo();
             health = Health.CRITICAL;
             register();
             ServiceInstance now = find(all(world, service));
             Model.expect(
                     now == null || now.port("http") != port || now.health() == Health.CRITICAL,
-                    "%s, of a new process that has said nothing, is %s",
+                    "%s, of a new process that has reported nothing, is %s",
                     this,
                     String.valueOf(now));
             if (random.nextBoolean()) {
-                Model.expect(!old.deregister().join(), "%s was removed by the farewell of the process before", this);
+                Model.expect(!old.deregister().join(), "%s was removed when the previous process deregistered", this);
             }
             before.close();
         }

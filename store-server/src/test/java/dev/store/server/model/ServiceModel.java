@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** What a service promises to a caller in zone z1 of region r1: which of its instances he is sent to. */
+/** The reference model of instance selection, for a client in zone z1 of region r1. */
 final class ServiceModel {
     private static final int PROTECTED_BELOW = 30;
     private static final int PROTECTED_UNTIL = 40;
@@ -14,7 +14,7 @@ final class ServiceModel {
     /**
      * One instance.
      *
-     * @param wasWell whether its check was in order since it was registered
+     * @param wasWell whether its check has passed at any time since it was registered
      */
     record Member(String zone, String region, String version, boolean draining, boolean well, boolean wasWell) {
         Member reports(boolean now) {
@@ -47,7 +47,7 @@ final class ServiceModel {
         isProtected = healthy < serving && 100 * healthy < serving * (isProtected ? PROTECTED_UNTIL : PROTECTED_BELOW);
     }
 
-    /** Ids of those that a call may go to. */
+    /** The ids of the instances that may receive a call. */
     List<String> called() {
         List<String> all = those(
                 member -> !member.draining

@@ -28,14 +28,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
 /**
- * Whoever follows keys, a service, an election or configuration hears what becomes of them, although connections break, the server
- * starts anew, and listeners fail.
+ * Checks that subscribers to keys, a service, an election or configuration receive every change, although connections
+ * break, the server restarts and listeners fail.
  */
 final class SubscriptionsModel implements Model {
     private static final int STEPS = 60;
     private static final int NAMES = 3;
 
-    /** What there is, as the only one who changes it knows. */
+    /** The true state, as the only writer knows it. */
     private final List<String> puts = new ArrayList<>();
 
     private final Map<String, Integer> instances = new TreeMap<>();
@@ -43,7 +43,7 @@ final class SubscriptionsModel implements Model {
     private final List<HeldLock> elected = new ArrayList<>();
     private String leader = "";
 
-    /** What the followers were told. */
+    /** The state that the subscribers have received. */
     private final List<String> events = new CopyOnWriteArrayList<>();
 
     private final Map<String, String> versions = new ConcurrentSkipListMap<>();
@@ -99,8 +99,8 @@ final class SubscriptionsModel implements Model {
                 }
                 change(world.steady(), name, step, random);
             }
-            TestCluster.await("all of " + puts + ", told were " + events, () -> events.size() >= puts.size());
-            Model.expect(events.equals(puts), "%s were put, told were %s", puts, events);
+            TestCluster.await("all of " + puts + ", received " + events, () -> events.size() >= puts.size());
+            Model.expect(events.equals(puts), "%s were put, but %s were received", puts, events);
             TestCluster.await("instances " + instances, () -> members.equals(instances));
             TestCluster.await("leader " + leader, () -> told.equals(leader));
             TestCluster.await("entries " + entries, () -> versions.equals(entries));
@@ -165,7 +165,10 @@ final class SubscriptionsModel implements Model {
         }
     }
 
-    /** An application that was away while something was deleted, and then has no member to ask, begins with what there is. */
+    /**
+     * Checks that an application that missed a deletion updates its cache files, and can then start from them without a
+     * member.
+     */
     private void startAgain(World world, String name, Path files, Random random) {
         if (!entries.isEmpty()) {
             String gone = List.copyOf(entries.keySet()).get(random.nextInt(entries.size()));
@@ -177,7 +180,7 @@ final class SubscriptionsModel implements Model {
             present.begun().join();
             TestCluster.await("entries " + entries, () -> seen.equals(entries));
         }
-        // Files are written after the listener was told, so they may be behind for a moment.
+        // The files are written after the listener is called, so they may lag for a moment.
         TestCluster.await("entries " + entries + " without a member", () -> knownAlone(world, name, files)
                 .equals(entries));
     }

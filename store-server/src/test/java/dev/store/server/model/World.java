@@ -13,9 +13,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
-/** A server in this process, and two clients of it: one with a way that is always there, one whose first way fails. */
+/**
+ * The environment of a model test: an in-process server and two clients. One client has a reliable connection, and the
+ * other's first endpoint is faulty.
+ */
 final class World implements AutoCloseable {
-    /** No promise is broken by a machine that has much else to do. */
+    /** A long timeout, so that a busy machine does not cause a false violation. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final boolean restarts;
@@ -26,7 +29,9 @@ final class World implements AutoCloseable {
     private final StoreClient shaken;
     private final Path folder;
 
-    /** @param restarts whether the server starts anew now and then, which takes seconds */
+    /**
+     * @param restarts whether the server occasionally restarts, which takes seconds
+     */
     World(Path folder, boolean restarts) throws IOException {
         this.folder = folder;
         this.restarts = restarts;
@@ -42,7 +47,7 @@ final class World implements AutoCloseable {
                 .inOrder()
                 .timeout(PATIENCE)
                 .build();
-        // Leases that go on all the time, so that nothing is mended by their end.
+        // Keep the clients' leases alive throughout, so that lease expiry cannot hide a bug.
         keep(steady);
         keep(shaken);
     }
@@ -51,7 +56,7 @@ final class World implements AutoCloseable {
         return StoreClient.builder().endpoints(endpoint).timeout(PATIENCE).build();
     }
 
-    /** On a busy machine the first lease may end before it is renewed. */
+    /** On a busy machine, the first lease may expire before it is renewed. */
     private static void keep(StoreClient client) {
         TestCluster.await("a lock", () -> client.locks()
                 .lock(LockSpec.shared("kept"))
@@ -59,7 +64,7 @@ final class World implements AutoCloseable {
                 .join());
     }
 
-    /** A new folder that goes with this world. */
+    /** A new directory, which is deleted with this environment. */
     Path folder(String name) throws IOException {
         return Files.createTempDirectory(folder, name);
     }
@@ -72,17 +77,17 @@ final class World implements AutoCloseable {
         return shaken;
     }
 
-    /** A client of its own, as another process has it. */
+    /** A new client, as another process would have. */
     StoreClient another() {
         return client(cluster.node(0).clientEndpoint());
     }
 
-    /** A client that gets no answer. */
+    /** A client that cannot reach the server. */
     StoreClient cutOff() {
         return StoreClient.connect(nowhere.endpoint());
     }
 
-    /** Lets the way that fails hang and break until something is done. */
+    /** Makes the faulty connection hang and break until the future completes. */
     void shakeUntil(CompletableFuture<?> done, Random random) {
         while (!done.isDone()) {
             Model.pause(random, 400);
@@ -97,19 +102,19 @@ final class World implements AutoCloseable {
         done.join();
     }
 
-    /** Ends all connections over the way that fails. */
+    /** Closes all connections to the faulty endpoint. */
     void drop() {
         door.drop();
     }
 
-    /** Starts the server anew by chance, where that is wanted. */
+    /** Restarts the server at random, if restarts are enabled. */
     void perhapsRestart(Random random, int oneIn) {
         if (random.nextInt(oneIn) == 0 && restarts) {
             restart();
         }
     }
 
-    /** Ends the server in good order, and starts it again on its data. */
+    /** Stops the server gracefully, and restarts it on its data. */
     void restart() {
         cluster.node(0).stop();
         try {

@@ -1,4 +1,4 @@
-/** Models of the faces: what they promise, and seeded applications that hold a real server to it. */
+/** Model-based tests: reference models of the services, and seeded workloads that check a real server against them. */
 @NullMarked
 package dev.store.server.model;
 

@@ -11,7 +11,7 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import java.util.concurrent.CompletableFuture;
 
-/** Answers who asks; a ping that says "wait" is never answered. */
+/** A minimal module that responds with the caller's address. A ping with the text "wait" never gets a response. */
 public final class PingModule implements ServerModule {
     public static final MethodDescriptor<StringValue, StringValue> PING = MethodDescriptor.newBuilder(
                     ProtoUtils.marshaller(StringValue.getDefaultInstance()),

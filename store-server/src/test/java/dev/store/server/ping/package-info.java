@@ -1,4 +1,4 @@
-/** A face that is there to show what a face needs. */
+/** The smallest example of a server module. */
 @NullMarked
 package dev.store.server.ping;
 

@@ -45,10 +45,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The audit lines that the calls of a real node leave. */
+/** Tests the audit lines that the calls of a real node leave. */
 @Timeout(120)
 class AuditedCallsTest {
-    /** Methods that need more than the writer role and only read. Every other such method is an administrative act. */
+    /**
+     * Read-only methods that need more than the writer role. Every other method that needs more is an administrative
+     * action.
+     */
     private static final Set<String> ADMINISTRATIVE_READS = Set.of(
             "store.v1.Access/CheckAccess",
             "store.v1.Access/ListRoles",
@@ -102,7 +105,8 @@ class AuditedCallsTest {
         Set<String> acts = methodsWith("act", "token:root", audited.newLines());
         assertThat(acts).contains("store.v1.Maintenance/Snapshot", "etcdserverpb.Maintenance/Snapshot");
         assertThat(administrative.stream().filter(method -> !acts.contains(method)))
-                .as("administrative methods without an audit line: give the method's Rule act(), or list it as a read")
+                .as("administrative methods without an audit line: mark the method's rule as an"
+                        + " administrative action, or list it as a read")
                 .isSubsetOf(ADMINISTRATIVE_READS);
     }
 
@@ -273,7 +277,7 @@ class AuditedCallsTest {
     /** Calls a method, cancels the call after its first response, and returns that response or the status as text. */
     private static String call(Channel channel, MethodDescriptor<DynamicMessage, DynamicMessage> method) {
         CompletableFuture<String> outcome = new CompletableFuture<>();
-        // These wait until something happens, and the deadline ends them.
+        // These calls block until an event occurs, so they run into the deadline.
         boolean waits = method.getFullMethodName().matches(".*/(Observe|Campaign|Lock|Stream\\w+|Delta\\w+)");
         ClientCall<DynamicMessage, DynamicMessage> call =
                 channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(waits ? 1 : 20, TimeUnit.SECONDS));

@@ -38,7 +38,10 @@ final class AuditedNode implements AutoCloseable {
         return rights;
     }
 
-    /** The lines since the last call. Lines are written in order, so all have arrived once the line of a marker act has. */
+    /**
+     * The lines since the last call. Lines are written in order, so all have arrived once the line of a marker action
+     * has.
+     */
     List<JsonNode> newLines() throws IOException {
         String marker = "marker-" + ++markers + "-end";
         var unused = QuotasGrpc.newBlockingStub(rights.as("root"))

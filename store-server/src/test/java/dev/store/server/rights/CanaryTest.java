@@ -32,8 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Type;
 
 /**
- * Calls every method of every interface with generated requests, next to the marked data of another tenant. No marker may come
- * back, and no marked record may change. The methods are listed by the server itself, so a new one is tested without an edit here.
+ * A tenant isolation test. It calls every method of every interface with generated requests, next to the marked data of
+ * another tenant. No marker may come back, and no marked record may change. The server itself lists the methods, so a
+ * new one is tested without an edit here.
  */
 @Timeout(300)
 class CanaryTest {
@@ -181,7 +182,7 @@ class CanaryTest {
             assertThat(onePerPath(marked(probes)))
                     .as("responses with the marker")
                     .isEmpty();
-            assertThat(containing(probes, "the response holds data"))
+            assertThat(containing(probes, "the response contains data"))
                     .as("requests that only the check of the response has stopped")
                     .isEmpty();
         }

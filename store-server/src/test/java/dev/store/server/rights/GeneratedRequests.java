@@ -89,14 +89,17 @@ final class GeneratedRequests {
         return requests;
     }
 
-    /** The same, and each field alone with each of its values. */
+    /** The requests of {@link #whole}, plus each field alone with each of its values. */
     Set<Message> eachFieldAlone(Descriptor type) {
         Set<Message> requests = whole(type);
         requests.addAll(varied(type, new Fill("", false), depth(type), Set.of()));
         return requests;
     }
 
-    /** The same, and each of these values in an otherwise permitted request, which gets past the first check. */
+    /**
+     * The requests of {@link #eachFieldAlone}, plus each value in an otherwise permitted request, which passes the
+     * first check.
+     */
     Set<Message> all(Descriptor type) {
         Set<Message> requests = eachFieldAlone(type);
         requests.addAll(varied(type, new Fill(Canaries.OWN, false), depth(type), Set.of()));

@@ -41,7 +41,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** One team cannot renew or inspect the leases of another, through any gRPC interface. */
+/** Tests that one team cannot renew or inspect the leases of another, through any gRPC interface. */
 class LeaseOwnersTest extends OneNode {
     private TestRights rights;
     private Channel a;

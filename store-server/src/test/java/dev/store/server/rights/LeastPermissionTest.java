@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Type;
 
 /**
- * Programs with exactly the permissions that docs/operations/security.md names do their whole job at every member. They continue after each
- * member has restarted, without registering again, and no member counts a denial.
+ * Tests that programs with exactly the permissions in docs/operations/security.md can do their whole job on every
+ * member. They continue after each member has restarted, without registering again, and no member counts a denial.
  */
 @Timeout(300)
 class LeastPermissionTest {

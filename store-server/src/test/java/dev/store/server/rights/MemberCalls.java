@@ -45,9 +45,10 @@ final class MemberCalls {
     }
 
     /**
-     * Calls a gRPC method and returns the first response that contains some text. Fails if the call ends without one.
+     * Calls a gRPC method and returns the first response that contains some text. Fails if the call completes without
+     * one.
      *
-     * @param name the end of the method's full name
+     * @param name a suffix of the method's full name
      */
     String grpc(String token, String name, String request, String expected) {
         var method = methods.stream()

@@ -48,7 +48,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Whoever may see only names that begin with {@code own/} hears of no other, in whatever way it asks. */
+/** Tests that a caller who may read only names under {@code own/} cannot learn any other name through any request. */
 class NoLeaksTest extends OneNode {
     private static final String SECRET = "secret";
 

@@ -16,7 +16,10 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** For permissions that a request does not name, {@code observe} counts what {@code enforce} denies, and {@code enforce} counts it too. */
+/**
+ * Tests permissions that a request does not name: {@code observe} mode counts what {@code enforce} mode denies, and
+ * {@code enforce} mode counts it too.
+ */
 class ObserveModeTest extends OneNode {
     private static final String ENDPOINTS =
             "type_url: 'type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment'";

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 final class Probes implements AutoCloseable {
     private static final int IN_FLIGHT = 64;
 
-    /** A stream or a lock may never answer. After this time it no longer holds up the next requests. */
+    /** A stream or a lock may never respond. After this time it no longer delays the next requests. */
     private static final long SILENCE_MS = 1_000;
 
     private final Semaphore slots = new Semaphore(IN_FLIGHT);
@@ -112,7 +112,7 @@ final class Probes implements AutoCloseable {
         onClose(() -> call.cancel("the test is over", null));
     }
 
-    /** Waits until every request is answered or has been silent for a while. */
+    /** Waits until every request has a response or has been idle for a while. */
     void awaitAll() {
         slots.acquireUninterruptibly(IN_FLIGHT);
         slots.release(IN_FLIGHT);

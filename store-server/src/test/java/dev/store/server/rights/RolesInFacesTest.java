@@ -59,7 +59,10 @@ import io.grpc.Channel;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** With rights enforced each built-in role does all that it is for, and members' own jobs go on. */
+/**
+ * Tests that, with access control enforced, each built-in role can do its job and the members' background jobs keep
+ * working.
+ */
 class RolesInFacesTest extends OneNode {
     private Channel reader;
     private Channel writer;
@@ -214,7 +217,7 @@ class RolesInFacesTest extends OneNode {
         assertThat(schema.getHeader().getRevision())
                 .isGreaterThan(kept.getHeader().getRevision());
 
-        // Each one removes the version before.
+        // Each publication deletes the previous version.
         publish(entry(), "one");
         publish(entry(), "two");
         publish(entry(), "three");

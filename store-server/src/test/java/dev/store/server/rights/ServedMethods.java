@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** All methods of a gRPC port, as it tells them itself: none can be forgotten. */
+/** Lists all methods of a gRPC port through server reflection, so that no method can be missed. */
 final class ServedMethods {
     private final Channel channel;
     private final Map<String, FileDescriptor> files = new HashMap<>();
@@ -30,12 +30,12 @@ final class ServedMethods {
         this.channel = channel;
     }
 
-    /** The methods of a port, with any messages. */
+    /** The methods of a port, with dynamic messages. */
     static List<MethodDescriptor<DynamicMessage, DynamicMessage>> of(Channel channel) throws Exception {
         return new ServedMethods(channel).all();
     }
 
-    /** What requests of one of them look like. */
+    /** The request type of a method. */
     static Descriptors.Descriptor request(MethodDescriptor<DynamicMessage, DynamicMessage> method) {
         PrototypeMarshaller<DynamicMessage> requests =
                 (PrototypeMarshaller<DynamicMessage>) method.getRequestMarshaller();
@@ -126,7 +126,7 @@ final class ServedMethods {
 
                     @Override
                     public void onCompleted() {
-                        answer.completeExceptionally(new AssertionError("no answer"));
+                        answer.completeExceptionally(new AssertionError("no response"));
                     }
                 });
         stream.onNext(request.build());

@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Each route over HTTP answers each kind of caller as {@link WhoMayCall} says, however its path is written. */
+/** Tests that each HTTP route allows exactly the callers that {@link WhoMayCall} lists, however its path is spelled. */
 class WhoMayCallOverHttpTest extends OneNode {
     private final WhoMayCall table = new WhoMayCall();
     private final RawHttp http = new RawHttp(node());
@@ -77,7 +77,7 @@ class WhoMayCallOverHttpTest extends OneNode {
         }
     }
 
-    /** What the port says itself that it answers. */
+    /** The routes that the port itself lists in its 404 response. */
     private List<String> paths() throws IOException {
         Matcher expected = Pattern.compile("expected: one of ([^)]*)\\)")
                 .matcher(http.answer("GET", "/none-such", CallerKinds.ANONYMOUS, ""));

@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Each method of a node, called by each kind of caller, answers as {@link WhoMayCall} says. */
+/** Tests that each gRPC method allows exactly the callers that {@link WhoMayCall} lists. */
 class WhoMayCallTest extends OneNode {
     private static final int TIMEOUT_SECONDS = 30;
 
@@ -43,12 +43,12 @@ class WhoMayCallTest extends OneNode {
             for (String caller : CallerKinds.ALL) {
                 String name = caller + "-" + methods.size();
                 if (method.getFullMethodName().endsWith("Election/Observe")) {
-                    // Without a leader it has nothing to say.
+                    // Observing an election sends nothing until the election has a leader.
                     put(rights.as("root"), name + "/1");
                 }
                 Channel channel = caller.equals(CallerKinds.ANONYMOUS) ? node().channel() : rights.as(caller);
                 passed.add(passes(channel, method, name));
-                // An administrator may have ended it.
+                // An administrator's call may have turned access control off.
                 rights.enforce();
             }
             methods.add(method.getFullMethodName());
@@ -66,7 +66,7 @@ class WhoMayCallTest extends OneNode {
                         .build());
     }
 
-    /** Whether a call is not refused, whatever else comes of it. */
+    /** Whether a call is not denied, whatever else its result is. */
     private static boolean passes(
             Channel channel, MethodDescriptor<DynamicMessage, DynamicMessage> method, String name) {
         CompletableFuture<Boolean> passed = new CompletableFuture<>();
@@ -76,7 +76,7 @@ class WhoMayCallTest extends OneNode {
                 new ClientCall.Listener<>() {
                     @Override
                     public void onMessage(DynamicMessage answer) {
-                        // Streams refuse one of their watches in an answer.
+                        // A watch stream reports a denied watch in a response.
                         String text = answer.toString();
                         passed.complete(!text.contains("PERMISSION_DENIED")
                                 && !text.contains("permission denied")
@@ -86,13 +86,13 @@ class WhoMayCallTest extends OneNode {
                     @Override
                     public void onClose(Status status, Metadata trailers) {
                         if (String.valueOf(status.getDescription()).startsWith("user or password: wrong")) {
-                            // Who logs in is heard.
+                            // A failed login was not denied by the authorizer.
                             passed.complete(true);
                         }
                         boolean refused = status.getCode() == Status.Code.PERMISSION_DENIED
                                 || status.getCode() == Status.Code.UNAUTHENTICATED
                                 || String.valueOf(status.getDescription()).matches("(cluster of the )?caller: .*")
-                                // What etcd says to who is nobody.
+                                // etcd's error for an anonymous caller.
                                 || String.valueOf(status.getDescription()).endsWith("user name is empty");
                         passed.complete(!refused);
                     }

@@ -1,4 +1,4 @@
-/** Who may do what, through all interfaces of a node. */
+/** Authorization tests across all interfaces of a node. */
 @NullMarked
 package dev.store.server.rights;
 

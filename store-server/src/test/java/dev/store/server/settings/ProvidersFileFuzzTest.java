@@ -13,7 +13,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A mistake in the file of identity providers stops the node with the line and the remedy, and never widens a rule. */
+/**
+ * Tests that an error in the identity provider file stops the node with the line and the remedy, and never widens a
+ * rule.
+ */
 class ProvidersFileFuzzTest {
     private static final String PROVIDER = "providers:\n- name: a\n  issuer: https://a.example\n  audience: store\n";
     private static final String SPIFFE = "providers:\n- name: b\n  trust-domain: example.org\n  svid-ca: bundle.pem\n";

@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A section that only declares its settings, one of each kind, has all that the sections of a node have. */
+/** Tests that declaring a setting of any type is enough to get its parsing, errors, help and documentation. */
 class SectionTest {
     private static final Catalog CATALOG = new Catalog(List.of(Sample.SECTION));
 
@@ -123,7 +123,7 @@ class SectionTest {
                         file + ":12: unknown key sample.nmae; did you mean sample.name?",
                         file + ":2: sample.name: \"B\" (expected: 1 to 63 characters of a-z, 0-9 and '-', starting with"
                                 + " a letter or digit)",
-                        file + ":3: sample.folder: \"\" (expected: a folder)",
+                        file + ":3: sample.folder: \"\" (expected: a directory)",
                         file + ":4: sample.colour: \"green\" (expected: red, blue)",
                         "--sample.number: \"4000000000\" (expected: a whole number, 1 to 9)",
                         "STORE_SAMPLE_COUNT: sample.count: 3 (expected: at least 10, or 0 for none)",

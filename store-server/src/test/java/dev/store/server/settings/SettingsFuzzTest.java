@@ -15,7 +15,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whatever stands in a node's settings is taken or refused, quickly and with what was expected. */
+/** Fuzzes the settings parsers. Any input must be accepted, or rejected with the expected form, and quickly. */
 class SettingsFuzzTest {
     @Test
     void filesAreTakenOrRefused(@TempDir Path folder) throws Exception {

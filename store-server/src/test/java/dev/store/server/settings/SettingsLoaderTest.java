@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests loading and validating the settings of a node. */
 class SettingsLoaderTest {
     static final String WHOLE_FILE = """
                 node:
@@ -191,12 +192,12 @@ class SettingsLoaderTest {
     void encryptionWithoutItsFilesIsRefusedAndSoAreFilesWithoutEncryption() {
         assertThat(problems(new SettingsSources(null, Map.of(), Map.of("tls.mode", "accept", "tls.key", "a.key"))))
                 .containsExactly(
-                        "tls.certificate: not set (expected: a PEM file, as tls.mode is accept)",
-                        "tls.authorities: not set (expected: a PEM file, as tls.mode is accept)");
+                        "tls.certificate: not set (expected: a PEM file, because tls.mode is accept)",
+                        "tls.authorities: not set (expected: a PEM file, because tls.mode is accept)");
         assertThat(problems(new SettingsSources(null, Map.of(), Map.of("tls.certificate", "a.crt"))))
                 .containsExactly(
-                        "tls.mode: not set (expected: accept, prefer or require, as tls.certificate is set; off if"
-                                + " that is meant)");
+                        "tls.mode: not set (expected: accept, prefer or require, because tls.certificate"
+                                + " is set; or an explicit off)");
         assertThat(load(Map.of(), Map.of("tls.certificate", "a.crt", "tls.mode", "off"))
                         .tls()
                         .mode())
@@ -319,7 +320,7 @@ class SettingsLoaderTest {
                 .isEqualTo(new DnsSettings(Optional.of(new Endpoint("127.0.0.1", 7413)), false, Duration.ZERO));
         assertThat(problems(new SettingsSources(
                         null, Map.of(), Map.of("http.listen", "127.0.0.1:53", "dns.listen", "127.0.0.1:53"))))
-                .containsExactly("--dns.listen: 127.0.0.1:53 (expected: another address than http.listen)");
+                .containsExactly("--dns.listen: 127.0.0.1:53 (expected: an address other than http.listen)");
     }
 
     private static HttpSettings http(Map<String, String> flags) {

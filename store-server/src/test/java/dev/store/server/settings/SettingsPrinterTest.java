@@ -9,12 +9,13 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the output of {@code --print-config}. */
 class SettingsPrinterTest {
     private static final Map<String, String> FLAGS = Map.of(
             "node.data", "a \"quoted\" # folder",
             "cluster.members", "n1=127.0.0.1:7401/127.0.0.1:7400, n2=127.0.0.1:7411/127.0.0.1:7410",
             "cluster.name", "true",
-            // By themselves they would be printed like those that were chosen.
+            // Set explicitly, because the default ports would read back as explicitly configured ones.
             "http.listen", "127.0.0.1:7402",
             "dns.listen", "127.0.0.1:7403");
 

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests that the environment variables of Kubernetes Services are ignored. */
 class SettingsSourcesTest {
     private static ServerSettings load(Map<String, String> environment) {
         return SettingsLoader.load(new SettingsSources(null, environment, Map.of()))

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
+/** Tests the accepted spellings of durations, sizes and addresses in settings. */
 class SpellingsTest {
     private static final Section SECTION = new Section("typed");
     private static final Setting<Duration> TIME = SECTION.setting("time", Kind.duration("0", "365d"), "0", "");
@@ -27,7 +28,10 @@ class SpellingsTest {
     @TempDir
     Path folder;
 
-    /** The same table goes through the Java client, contents, and the options and environment of commands. */
+    /**
+     * The same table is used to test the Java client, configuration contents, and the options and environment of
+     * commands.
+     */
     @ParameterizedTest
     @CsvFileSource(files = "../store-api/src/test/resources/spellings.txt", delimiter = '|', quoteCharacter = '`')
     void fileEnvironmentAndFlagsReadValuesAsEverybodyDoes(String kind, String typed, String meaning)

@@ -5,18 +5,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A caller that takes as many answers as it has room for. */
+/** A fake server call whose client reads only as many responses as the test allows. */
 public final class AnswersTaken<A> extends ServerCallStreamObserver<A> {
     public final List<A> answers = new ArrayList<>();
     public int room = Integer.MAX_VALUE;
     public boolean completed;
-    /** Whether it throws when it is written to, as a call that has ended does. */
+    /** Whether writes throw, as they do on a closed call. */
     public boolean broken;
 
     public @Nullable Throwable failure;
     private Runnable onCancel = () -> {};
 
-    /** The caller goes. */
+    /** Cancels the call, as a client would. */
     public void cancel() {
         onCancel.run();
     }

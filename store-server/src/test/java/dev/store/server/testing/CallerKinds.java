@@ -14,14 +14,17 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
-/** The callers of the columns of {@link WhoMayCall}. Their names are those of tokens too, but the first one has none. */
+/**
+ * The kinds of caller in the columns of {@link WhoMayCall}. Each has a token of the same name, except the first, which
+ * is anonymous.
+ */
 public final class CallerKinds {
     public static final String ANONYMOUS = "anonymous";
 
     public static final List<String> ALL =
             List.of(ANONYMOUS, "reader", "writer", "operator", "administrator", "others", "taken", "revoked");
 
-    /** Far from the ids in made-up requests. */
+    /** Far from the lease ids in generated requests. */
     private static final AtomicLong LEASE_IDS = new AtomicLong(1L << 40);
 
     private final TestRights rights;
@@ -53,12 +56,12 @@ public final class CallerKinds {
                         .build());
     }
 
-    /** Enforces rights again, which an administrator may have ended. */
+    /** Enforces access control again, in case an administrator's call has turned it off. */
     public void enforce() {
         rights.enforce();
     }
 
-    /** Gives rights and a token, and takes them away again. */
+    /** Grants permissions and a token, and then revokes them. */
     public void takeAway() {
         enforce();
         rights.token("taken", "administrator").token("taken");

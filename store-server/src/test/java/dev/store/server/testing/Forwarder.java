@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A port of its own that leads to another one of this machine, as a router or container host makes it. It can hang: what is
- * behind it then looks like a machine that has stopped, with its connections open.
+ * A TCP proxy to another local port, like the port mapping of a router or container host. It can hang, so that the
+ * target looks like a frozen machine whose connections stay open.
  */
 public final class Forwarder implements AutoCloseable {
     private final ServerSocket entrance;
@@ -38,13 +38,13 @@ public final class Forwarder implements AutoCloseable {
         return "127.0.0.1:" + port();
     }
 
-    /** From now on nothing comes through, or everything again. */
+    /** Blocks or unblocks all traffic. */
     public synchronized void hang(boolean now) {
         hangs = now;
         notifyAll();
     }
 
-    /** Ends all connections that there are; new ones can be made at once. */
+    /** Closes all current connections. New ones are accepted immediately. */
     public void drop() {
         open.forEach(Forwarder::close);
     }
@@ -64,7 +64,7 @@ public final class Forwarder implements AutoCloseable {
             try {
                 connect(entrance.accept());
             } catch (IOException e) {
-                // It was closed.
+                // The listening socket was closed.
             }
         }
     }
@@ -77,7 +77,7 @@ public final class Forwarder implements AutoCloseable {
             run("in", () -> copy(outside, inside));
             run("out", () -> copy(inside, outside));
         } catch (IOException e) {
-            // Nobody listens there yet.
+            // The target is not listening yet.
             close(outside);
             open.remove(outside);
         }
@@ -93,7 +93,7 @@ public final class Forwarder implements AutoCloseable {
                 out.write(buffer, 0, n);
             }
         } catch (IOException e) {
-            // Either side went away; so does the other.
+            // One side has closed, so close the other too.
         } finally {
             close(from);
             close(to);
@@ -117,7 +117,7 @@ public final class Forwarder implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException e) {
-            // It is of no use any more anyway.
+            // The socket is no longer needed anyway.
         }
     }
 

@@ -11,11 +11,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a parser valid texts that were damaged at random. Whatever it throws that is no refusal is a failure, and so is a text
- * that takes a second. A failure names the seed of its text, and the smallest text that fails alike.
+ * A mutation fuzzer, which feeds a parser with randomly damaged copies of valid inputs. Any exception that escapes the
+ * parser is a failure, and so is an input that takes a second. A failure reports its seed, and the smallest input that
+ * fails in the same way.
  *
- * <p>By default it tries 200 texts with consecutive seeds, starting from the one that {@link Seeds} gives.
- * {@code -Dfuzz.minutes=10} runs that long with new seeds, and {@code -Dfuzz.seed=…} repeats one text.
+ * <p>By default it tries 200 inputs with consecutive seeds, starting from the one that {@link Seeds} gives.
+ * {@code -Dfuzz.minutes=10} runs that long with new seeds, and {@code -Dfuzz.seed=…} repeats one input.
  */
 public final class Fuzz {
     private static final int USUAL = 200;
@@ -65,14 +66,14 @@ public final class Fuzz {
         this.parser = parser;
     }
 
-    /** Reads a text; catches what is a refusal. */
+    /** The parser under test. It must catch the exceptions with which it rejects invalid input. */
     @FunctionalInterface
     public interface Parser {
-        /** Reads it, and checks what came out. */
+        /** Parses the input and checks the result. */
         void read(String text) throws Exception;
     }
 
-    /** Damages texts that the parser takes. */
+    /** Fuzzes a parser with mutations of valid samples. */
     public static void damage(List<String> samples, Parser parser) {
         Fuzz fuzz = new Fuzz(samples, parser);
         Long seed = Long.getLong("fuzz.seed");
@@ -122,7 +123,7 @@ public final class Fuzz {
         return text.toString();
     }
 
-    /** What is wrong with how a text is read, or null. */
+    /** The failure that an input causes, or null. */
     private @Nullable Throwable failure(String text) {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadCpuTime();
@@ -135,7 +136,7 @@ public final class Fuzz {
         return took < SLOW_NANOS ? null : new AssertionError("took " + TimeUnit.NANOSECONDS.toMillis(took) + " ms");
     }
 
-    /** Leaves out ever smaller pieces for as long as it still fails alike. */
+    /** Shrinks a failing input by removing ever smaller pieces, as long as it fails in the same way. */
     private String smallest(String text, Throwable failure) {
         String least = text;
         for (int piece = Math.max(1, text.length() / 2); piece > 0; piece /= 2) {

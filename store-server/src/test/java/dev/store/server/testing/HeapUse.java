@@ -2,14 +2,16 @@ package dev.store.server.testing;
 
 import java.util.Arrays;
 
-/** How much of the heap something takes. */
+/** Measures the heap usage of a data structure. */
 public final class HeapUse {
-    /** What earlier tests of this JVM left behind is freed at any time, and spoils the round in which that happens. */
+    /**
+     * Garbage from earlier tests in this JVM can be freed at any time, which distorts the round in which that happens.
+     */
     private static final int ROUNDS = 5;
 
     private HeapUse() {}
 
-    /** The bytes that {@code drop} frees of what {@code fill} has made: the median of several rounds. */
+    /** The bytes that {@code drop} frees of what {@code fill} has allocated, as the median of several rounds. */
     public static long freed(Runnable fill, Runnable drop) {
         long[] freed = new long[ROUNDS];
         for (int i = 0; i < ROUNDS; i++) {

@@ -8,16 +8,16 @@ import com.google.protobuf.DynamicMessage;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a request of any type that is about a name: each text in it is that name, each list has one element. */
+/** Generates a request of any type for a name. Every string field is that name, and every list has one element. */
 public final class MadeUpRequest {
     private static final int DEPTH = 4;
 
-    /** What a request can do without, and what would be refused for its form before anybody asks who calls. */
+    /** Optional fields whose generated values would be rejected as invalid before authorization. */
     private static final Set<String> LEFT_OUT = Set.of("namespace", "operation", "read", "continuation");
 
     private MadeUpRequest() {}
 
-    /** A request about a name. */
+    /** Generates a request for a name. */
     public static DynamicMessage about(String name, Descriptor type) {
         return message(name, type, DEPTH);
     }

@@ -5,7 +5,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** One node over the wire for all tests of a class; each has names of its own, which begin with {@link #name}. */
+/** Base class for tests that share one real node. Each test uses its own names, which begin with {@link #name}. */
 @Timeout(120)
 public abstract class OneNode {
     @RegisterExtension

@@ -8,18 +8,18 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/** Requests over HTTP as they are written down: clients mend paths. */
+/** Sends HTTP requests exactly as written. HTTP client libraries would normalize the paths. */
 public final class RawHttp {
     private static final int TIMEOUT_MS = 30_000;
 
     private final TestCluster.Node node;
 
-    /** Asks a node at its client port. */
+    /** Creates a client for a node's client port. */
     public RawHttp(TestCluster.Node node) {
         this.node = node;
     }
 
-    /** Whether an answer is no refusal, whatever else it is. */
+    /** Whether a response is anything other than a denial. */
     public static boolean passes(String answer) {
         return !answer.contains(" 401 ")
                 && !answer.contains(" 403 ")
@@ -27,7 +27,7 @@ public final class RawHttp {
                 && !answer.contains("user name is empty");
     }
 
-    /** The status line and what else is in the first lines of an answer; sent by hand, as clients mend paths. */
+    /** Sends a request, and returns the status line and the beginning of the response. */
     public String answer(String verb, String path, String caller, String body) throws IOException {
         try (Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), node.server().clientPort())) {
@@ -55,7 +55,7 @@ public final class RawHttp {
             answer.append(line).append('\n');
             line = in.readLine();
         }
-        // A stream goes on after its first lines.
+        // A streaming response never ends, so read only its beginning.
         char[] begin = new char[4_096];
         int length = body ? in.read(begin) : 0;
         answer.append(begin, 0, Math.max(0, length));

@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A replica whose state a test sets, for parts that only look at it and propose. */
+/** A fake replica whose state a test sets, for components that only read its state and propose commands. */
 public final class ScriptedReplica implements Replica {
     private final List<Command> proposed = new ArrayList<>();
     private MemberRole role = MemberRole.MEMBER_ROLE_LEADER;

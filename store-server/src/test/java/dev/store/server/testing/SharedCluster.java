@@ -35,7 +35,7 @@ public final class SharedCluster implements BeforeEachCallback, AfterAllCallback
         this.namespacePerTest = namespacePerTest;
     }
 
-    /** A cluster whose tests all use the default namespace, so each needs names of its own. */
+    /** A cluster whose tests all use the default namespace, so each test needs its own names. */
     public static SharedCluster of(int size) {
         return new SharedCluster(size, false);
     }

@@ -5,7 +5,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 
-/** A call from nowhere, to which all may be said. */
+/** A fake server call that has no client and ignores everything sent to it. */
 public final class SilentCall<Q, A> extends ServerCall<Q, A> {
     private final MethodDescriptor<Q, A> method;
 

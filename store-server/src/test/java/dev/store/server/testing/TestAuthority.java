@@ -21,12 +21,14 @@ import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.cert.X509v2CRLBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** A CA of a test, which writes files as people have them. */
+/** A certificate authority for tests, which writes ordinary PEM files. */
 public final class TestAuthority {
     private final Path folder;
     private final X509Bundle ca;
 
-    /** @param folder where its files go; its own certificate is {@code NAME.crt} */
+    /**
+     * @param folder the directory for its files; the CA certificate is {@code NAME.crt}
+     */
     public TestAuthority(Path folder, String name) {
         this.folder = folder;
         this.ca = built(() -> new CertificateBuilder()
@@ -85,7 +87,7 @@ public final class TestAuthority {
         return certificate;
     }
 
-    /** Writes a list of revoked certificates. */
+    /** Writes a certificate revocation list. */
     public void revoke(String file, X509Bundle... revoked) {
         X509v2CRLBuilder list = new X509v2CRLBuilder(
                 new X500Name(ca.getCertificate().getSubjectX500Principal().getName()), Date.from(Instant.now()));
@@ -113,7 +115,7 @@ public final class TestAuthority {
         replace(folder.resolve(file), text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Whole or not at all: it is read at any time. */
+    /** Replaces a file atomically, because a node may read it at any time. */
     private static void replace(Path file, byte[] bytes) {
         try {
             Path next = file.resolveSibling(file.getFileName() + ".next");

@@ -32,7 +32,10 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Real servers in this process, on real sockets and disks: the only difference to a cluster is the shared JVM. */
+/**
+ * A cluster of real servers in this process, on real sockets and disks. It differs from production only in the shared
+ * JVM.
+ */
 public final class TestCluster implements AutoCloseable {
     /** A value of {@code dns.listen} that gives each node a free port. */
     public static final String OWN_PORT = "own port";
@@ -72,7 +75,7 @@ public final class TestCluster implements AutoCloseable {
         return cluster;
     }
 
-    /** Starts a cluster whose members reach each other's Raft ports by forwarders only, as through mapped ports. */
+    /** Starts a cluster whose members reach each other's Raft ports only through TCP proxies, as with mapped ports. */
     public static TestCluster startBehindForwarders(Path folder, int size) throws IOException {
         TestCluster cluster = new TestCluster(folder, Map.of());
         try {
@@ -95,12 +98,12 @@ public final class TestCluster implements AutoCloseable {
         return cluster;
     }
 
-    /** Keeps everything of the Raft log from a member of a cluster behind forwarders, or lets it through again. */
+    /** Blocks or unblocks the Raft traffic to a member. The cluster must have been started behind TCP proxies. */
     public void cutOff(Node node, boolean now) {
         forwarders.get(nodes.indexOf(node)).hang(now);
     }
 
-    /** The same members on copies of their folders, with other addresses; none is started yet. */
+    /** Creates the same members on copies of their data directories, with new addresses. None is started. */
     public TestCluster copy(Path copies) throws IOException {
         TestCluster copy = new TestCluster(copies, settings);
         for (Node node : nodes) {
@@ -128,13 +131,13 @@ public final class TestCluster implements AutoCloseable {
         return node;
     }
 
-    /** Starts a stopped node again on its data. */
+    /** Restarts a stopped node on its data. */
     public void restart(Node node) throws IOException {
         disrupted = true;
         startNode(node, Map.of("cluster.members", memberList()));
     }
 
-    /** Stops a node, and starts it on its data at other addresses. */
+    /** Stops a node, and restarts it on its data at new addresses. */
     public Node move(Node node) throws IOException {
         node.stop();
         Node moved = new Node(node.name, freePort(), freePort());
@@ -166,17 +169,17 @@ public final class TestCluster implements AutoCloseable {
         return nodes.stream().filter(node -> node.name.equals(name)).findFirst().orElseThrow();
     }
 
-    /** The node that leads. */
+    /** The current leader. */
     public Node leader() {
         await("a leader", () -> findLeader() != null);
         Node leader = findLeader();
         if (leader == null) {
-            throw new AssertionError("the leader went away again");
+            throw new AssertionError("the leader was lost again");
         }
         return leader;
     }
 
-    /** A running node that does not lead. */
+    /** A running node that is not the leader. */
     public Node follower() {
         Node leader = leader();
         return nodes.stream()
@@ -185,7 +188,7 @@ public final class TestCluster implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** Has a node lead. */
+    /** Transfers leadership to a node. */
     public void handLeadershipTo(Node target) {
         disrupted = true;
         awaitServed("a transfer of leadership", () -> {
@@ -195,13 +198,16 @@ public final class TestCluster implements AutoCloseable {
                             .build())
                     .getLeader();
             if (!leader.equals(target.name())) {
-                throw new AssertionError("asked for " + target.name() + " to lead, answered " + leader);
+                throw new AssertionError("asked for " + target.name() + " to lead, but the response names " + leader);
             }
         });
         await("the target leads", () -> leader() == target);
     }
 
-    /** Calls until it is served; a member that a busy machine keeps from catching up in time says that it is not ready. */
+    /**
+     * Retries a call until it succeeds. On a busy machine, a member may not catch up in time and report that it is not
+     * ready.
+     */
     public static void awaitServed(String what, Runnable call) {
         await(what, () -> {
             try {
@@ -220,7 +226,7 @@ public final class TestCluster implements AutoCloseable {
         await("all nodes ready", () -> nodes.stream().allMatch(Node::ready));
     }
 
-    /** Waits until something holds, for at most 30 s. */
+    /** Waits up to 30 s for a condition. */
     public static void await(String what, BooleanSupplier condition) {
         long start = System.nanoTime();
         while (!condition.getAsBoolean()) {
@@ -253,9 +259,9 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private void startNode(Node node, Map<String, String> membership) throws IOException {
-        // The ports that it would have by itself may be those of another node.
+        // Its default HTTP and DNS ports may belong to another node.
         Map<String, String> flags = new LinkedHashMap<>(Map.of("http.listen", "", "dns.listen", ""));
-        // Where all stop at once, nobody is left to take over, and who leads would wait for it.
+        // When all nodes stop at once, the leader would wait in vain for a leadership transfer.
         flags.put("node.shutdown-timeout", "2s");
         flags.putAll(settings);
         flags.putAll(membership);
@@ -285,8 +291,8 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * A free port, never given out before. It lies below the range from which the kernel takes ports of outgoing
-     * connections, and in this JVM's part of it, so that a member that is started again finds its port free.
+     * Returns a free port that was never returned before. It is below the kernel's ephemeral range, and in this JVM's
+     * own slice of ports, so a restarted member finds its port still free.
      */
     public static int freePort() {
         return FreePorts.next(NEXT_PORT::getAndIncrement);
@@ -328,7 +334,7 @@ public final class TestCluster implements AutoCloseable {
             return "127.0.0.1:" + raftPort;
         }
 
-        /** What a fatal failure said; null if there was none. */
+        /** The message of a fatal error; null if there was none. */
         public @Nullable String fatal() {
             return fatal;
         }
@@ -336,7 +342,7 @@ public final class TestCluster implements AutoCloseable {
         public StoreServer server() {
             StoreServer running = server;
             if (running == null) {
-                throw new IllegalStateException(name + " does not run");
+                throw new IllegalStateException(name + " is not running");
             }
             return running;
         }
@@ -352,7 +358,7 @@ public final class TestCluster implements AutoCloseable {
 
         /** Stops the node as SIGTERM would. */
         public void stop() {
-            // The server first: its callers are to see how it ends their calls.
+            // Stop the server first, so that its clients see how it closes their calls.
             StoreServer running = server;
             server = null;
             if (running != null) {

@@ -26,7 +26,7 @@ import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import java.util.List;
 
-/** Enforces rights on a node of a test, for whom each caller is a token. */
+/** Enforces access control on a test node, and creates roles and a token for each caller. */
 public final class TestRights {
     private final TestCluster.Node node;
 
@@ -34,12 +34,12 @@ public final class TestRights {
         this.node = node;
     }
 
-    /** From now on only who has a right may do something; {@code root} may do everything. */
+    /** Enforces access control from now on. The token {@code root} is an administrator. */
     public static TestRights enforce(TestCluster.Node node) {
         TestRights rights = new TestRights(node);
         Replica replica = node.server().replica();
-        TestCluster.await("members that know of rights", () -> {
-            // Each entry of the log says by which rules it is applied.
+        TestCluster.await("members that support access control", () -> {
+            // Each log entry names the feature level at which it is applied, so this write may need retries.
             rights.token("root", "administrator");
             return replica.featureLevel() >= FeatureLevel.ACCESS;
         });
@@ -47,7 +47,7 @@ public final class TestRights {
         return rights;
     }
 
-    /** Enforces rights again, if somebody has ended that. */
+    /** Enforces access control again, in case a test has turned it off. */
     public void enforce() {
         if (node.server().replica().access().mode() != AccessMode.ACCESS_MODE_ENFORCE) {
             put(
@@ -58,7 +58,7 @@ public final class TestRights {
         }
     }
 
-    /** Makes a role, or another one of it. */
+    /** Creates or replaces a role. */
     public TestRights role(String name, Grant... grants) {
         put(
                 RecordKey.of(RecordKind.ROLE, name),
@@ -66,7 +66,7 @@ public final class TestRights {
         return this;
     }
 
-    /** Makes a token, or gives it other roles. */
+    /** Creates a token, or replaces its roles. */
     public TestRights token(String name, String... roles) {
         put(
                 RecordKey.of(RecordKind.TOKEN, name),
@@ -77,7 +77,7 @@ public final class TestRights {
         return this;
     }
 
-    /** Makes a user, who proves by a certificate who he is. */
+    /** Creates a user that authenticates with a certificate. */
     public TestRights user(String name, String... roles) {
         put(
                 RecordKey.of(RecordKind.USER, name),
@@ -93,14 +93,14 @@ public final class TestRights {
         propose(records().setDelete(Delete.newBuilder().setKeys(key)).build());
     }
 
-    /** The node, for whoever has that token. */
+    /** A channel to the node that authenticates with this token. */
     public Channel as(String token) {
         Metadata proof = new Metadata();
         proof.put(Gate.AUTHORIZATION, "Bearer " + secret(token));
         return ClientInterceptors.intercept(node.channel(), MetadataUtils.newAttachHeadersInterceptor(proof));
     }
 
-    /** What a token proves itself with. */
+    /** The secret of a token. */
     public static String secret(String token) {
         return "secret of " + token;
     }

@@ -13,7 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One watch stream with what came out of it. */
+/** A client's watch stream, which collects its responses. */
 public final class WatchCall implements ClientResponseObserver<WatchRequest, WatchResponse>, AutoCloseable {
     private final LinkedBlockingQueue<WatchResponse> everything = new LinkedBlockingQueue<>();
     private final LinkedBlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
@@ -25,14 +25,14 @@ public final class WatchCall implements ClientResponseObserver<WatchRequest, Wat
         this.reading = reading;
     }
 
-    /** A stream that takes what comes. */
+    /** Opens a stream that reads all responses. */
     public static WatchCall open(TestCluster.Node node) {
         WatchCall call = new WatchCall(true);
         var unused = node.watch().watch(call);
         return call;
     }
 
-    /** A stream that takes one response, and then only what {@link #read} asks for. */
+    /** Opens a stream that reads one response, and then only as many as {@link #read} requests. */
     public static WatchCall openStalled(TestCluster.Node node) {
         WatchCall call = new WatchCall(false);
         var unused = node.watch().watch(call);
@@ -48,7 +48,7 @@ public final class WatchCall implements ClientResponseObserver<WatchRequest, Wat
         call().onNext(request.build());
     }
 
-    /** Takes more responses. */
+    /** Requests more responses. */
     public void read(int count) {
         call().request(count);
     }
@@ -63,7 +63,7 @@ public final class WatchCall implements ClientResponseObserver<WatchRequest, Wat
         return taken(responses.poll(20, TimeUnit.SECONDS));
     }
 
-    /** The next event, in whichever response. */
+    /** The next event, from whichever response contains it. */
     public Event nextEvent() throws InterruptedException {
         return taken(events.poll(20, TimeUnit.SECONDS));
     }
@@ -102,7 +102,7 @@ public final class WatchCall implements ClientResponseObserver<WatchRequest, Wat
     }
 
     private static <T> T taken(@Nullable T polled) {
-        assertThat(polled).as("something within 20 s").isNotNull();
+        assertThat(polled).as("a response within 20 s").isNotNull();
         return Objects.requireNonNull(polled);
     }
 }

@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** The table {@code who-may-call.txt}: a line a method, a column for each of {@link CallerKinds#ALL}. */
+/**
+ * The expected permission matrix in {@code who-may-call.txt}, with a line per method and a column for each of
+ * {@link CallerKinds#ALL}.
+ */
 public final class WhoMayCall {
     private static final String TABLE = "who-may-call.txt";
 
@@ -30,25 +33,25 @@ public final class WhoMayCall {
         }
     }
 
-    /** What is wrong with the answers to the callers of a method, in words; empty if nothing is. */
+    /** Describes how the results of a method's callers differ from the table; empty if they match. */
     public String judge(String method, List<Boolean> passed) {
         String seen =
                 String.join(" ", passed.stream().map(pass -> pass ? "x" : "-").toList());
         String expected = lines.get(method);
         if (expected == null) {
             return method + " has no line in " + TABLE
-                    + ": decide who may call it, say so there, and give the method a Rule"
-                    + " that holds it (as it is: \"" + method + " " + seen + "\")";
+                    + ": decide who may call it, add the line, and give the method a rule that enforces it"
+                            + " (currently: \"" + method + " " + seen + "\")";
         }
         return expected.equals(seen) ? "" : method + ": " + seen + " (expected: " + expected + ")";
     }
 
-    /** Whether the table says of all paths below one that another test knows them. */
+    /** Whether the table delegates all paths under this prefix to another test. */
     public boolean isLookedAtElsewhere(String path) {
         return path.endsWith("…") && lines.getOrDefault(path, "").startsWith("see ");
     }
 
-    /** Methods of the table that are not among some others. */
+    /** The methods of the table that are not in the given list. */
     public List<String> linesWithout(List<String> methods) {
         return lines.keySet().stream()
                 .filter(method -> !methods.contains(method))

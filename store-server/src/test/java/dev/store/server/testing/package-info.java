@@ -1,4 +1,4 @@
-/** Starts servers for tests. */
+/** Test support: in-process clusters, fakes, fuzzing and certificates. */
 @NullMarked
 package dev.store.server.testing;
 

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests the memory budget for large responses. */
 @Timeout(30)
 class AnswerMemoryTest {
     private static final Duration LONG = Duration.ofMinutes(5);
@@ -42,7 +43,7 @@ class AnswerMemoryTest {
         memory.release(large);
         memory.release(large);
 
-        assertThat(served).as("two are past the share").containsExactly(0, 1);
+        assertThat(served).as("two exceed the budget").containsExactly(0, 1);
         assertThat(memory.heldBytes()).isEqualTo(120);
         assertThat(cutOff).isEmpty();
     }
@@ -55,7 +56,7 @@ class AnswerMemoryTest {
 
         assertThatThrownBy(room::join).satisfies(failure -> {
             assertThat(GrpcErrors.fromGrpc(failure).code()).isEqualTo(ErrorCode.OVERLOADED);
-            assertThat(failure).hasMessageContaining("answers under way: 100 bytes (expected: less than 100");
+            assertThat(failure).hasMessageContaining("responses in flight: 100 bytes (expected: less than 100");
         });
     }
 

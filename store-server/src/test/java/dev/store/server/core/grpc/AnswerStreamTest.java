@@ -10,6 +10,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/** Tests backpressure, cancellation and failure of a response stream. */
 class AnswerStreamTest {
     private final AnswersTaken<Integer> call = new AnswersTaken<>();
     private final Counting stream = new Counting();

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A stream over a real connection, whose work a test does by hand. */
+/** Tests a pipelined stream over a real connection. The test completes each request manually. */
 @Timeout(30)
 class AnsweredInOrderTest {
     private static final int AT_ONCE = 4;
@@ -90,7 +90,7 @@ class AnsweredInOrderTest {
         LongStream.rangeClosed(1, AT_ONCE + 1).forEach(this::ask);
         List<Task> tasks = work.take(AT_ONCE);
 
-        // The answer of the second waits for that of the first, so it makes no room.
+        // The second response waits for the first, so it frees no slot.
         tasks.get(1).finish();
         assertThat(work.begun).isEmpty();
         tasks.get(0).finish();
@@ -143,7 +143,7 @@ class AnsweredInOrderTest {
         assertThat(answers.end.get(20, TimeUnit.SECONDS).isOk()).isTrue();
     }
 
-    /** One message under way. */
+    /** One request in flight. */
     private record Task(long id, CompletableFuture<LeaseKeepAliveResponse> answer) {
         void finish() {
             answer.complete(LeaseKeepAliveResponse.newBuilder()
@@ -198,7 +198,7 @@ class AnsweredInOrderTest {
 
     private static <T> T next(BlockingQueue<T> queue) {
         try {
-            return Objects.requireNonNull(queue.poll(20, TimeUnit.SECONDS), "nothing came");
+            return Objects.requireNonNull(queue.poll(20, TimeUnit.SECONDS), "no response arrived");
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+/** Tests that large reads wait for room in the response memory. */
 class BulkReadsTest extends OneNode {
     private final AnswerMemory memory = new AnswerMemory(100, System::nanoTime);
     private final ReadPool pool = new ReadPool(1, 10);

@@ -13,7 +13,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** What a call pays for being counted and timed. */
+/** Measures the cost of recording the metrics of one call. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -23,7 +23,7 @@ import org.openjdk.jmh.annotations.Warmup;
 public class CallFiguresBenchmark {
     private final CallFigures figures = new CallFigures();
 
-    /** The look at the clock at the begin, and all that is done at the end. */
+    /** Reads the clock at the start, and records the completed call. */
     @Benchmark
     public void oneCall() {
         CallFigures.OfMethod method = figures.of(KVGrpc.getPutMethod());

@@ -9,6 +9,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
+/** Tests the time budget that is derived from a call's deadline. */
 class CallTimeTest {
     private static final Duration OTHERWISE = Duration.ofSeconds(7);
 

@@ -7,6 +7,7 @@ import io.netty.pkitesting.X509Bundle;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+/** Tests which user names and SPIFFE IDs are read from a client certificate. */
 class CertificateNameTest {
     private static CertificateBuilder of(String subject) {
         return new CertificateBuilder().ecp256().setIsCertificateAuthority(true).subject(subject);

@@ -14,7 +14,10 @@ import dev.store.raft.access.Rights;
 import dev.store.raft.v1.AccessUserRecord;
 import org.junit.jupiter.api.Test;
 
-/** Unchecked requests and unpermitted data are denied, and {@code observe} mode reports the same denials. */
+/**
+ * Tests that unchecked requests and unpermitted data are denied, and that {@code observe} mode reports the same
+ * denials.
+ */
 class FailClosedTest extends GatedCallFixture {
     @Test
     void aResponseWithAKeyThatTheCallerMayNotReadIsHeldBack() {

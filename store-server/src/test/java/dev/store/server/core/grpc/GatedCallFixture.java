@@ -32,7 +32,10 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/** Services behind a gate. Everything runs on the test thread, so what has not happened after a call does not happen later. */
+/**
+ * A test fixture with services behind an authorizer. Everything runs on the test thread, so anything that has not
+ * happened when a call returns will not happen later.
+ */
 abstract class GatedCallFixture {
     static final String SECRET = "alice's token";
     static final AccessKind KEYS = AccessKind.ACCESS_KIND_KEYS;
@@ -119,7 +122,7 @@ abstract class GatedCallFixture {
         allow("app/", actions);
     }
 
-    /** From now on alice may do this and nothing else. */
+    /** Replaces alice's permissions with these. */
     void allow(String prefix, AccessAction... actions) {
         AccessRoleRecord.Builder role = AccessRoleRecord.newBuilder();
         if (actions.length > 0) {

@@ -26,7 +26,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Authorization of a call, from its start to its last response. */
+/** Tests the authorization of a call, from its start to its last response. */
 class GatedCallTest extends GatedCallFixture {
     @Test
     void whoMayNotIsRefusedOnceThisMemberHasCaughtUp() {

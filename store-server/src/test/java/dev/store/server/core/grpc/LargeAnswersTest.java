@@ -34,7 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Answers of 2 MB each over real connections, some of which are not read. */
+/** Tests responses of 2 MB over real connections, some of whose clients do not read. */
 @Timeout(60)
 class LargeAnswersTest {
     private static final int ANSWER_BYTES = 2_000_000;
@@ -45,7 +45,7 @@ class LargeAnswersTest {
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final List<Server> servers = new ArrayList<>();
 
-    /** A call that reads its answer only when it is told to. */
+    /** A call that reads its response only on demand. */
     private final class Call extends ClientCall.Listener<GetResponse> {
         final CompletableFuture<Status> end = new CompletableFuture<>();
         final ClientCall<GetRequest, GetResponse> call;
@@ -113,7 +113,7 @@ class LargeAnswersTest {
 
     private Call unread() {
         Call call = new Call();
-        TestCluster.await("an answer that is not read", () -> memory.heldBytes() >= ANSWER_BYTES);
+        TestCluster.await("an unread response", () -> memory.heldBytes() >= ANSWER_BYTES);
         return call;
     }
 
@@ -140,7 +140,7 @@ class LargeAnswersTest {
         assertThat(new Call().read().ended()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
 
         first.call.cancel("for the test", null);
-        TestCluster.await("the room is given back", () -> memory.heldBytes() == 0);
+        TestCluster.await("the memory is released", () -> memory.heldBytes() == 0);
         assertThat(new Call().read().ended()).isEqualTo(Status.Code.OK);
     }
 

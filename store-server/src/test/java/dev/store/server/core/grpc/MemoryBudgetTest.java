@@ -12,6 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
+/** Tests the overall memory budget and its warnings. */
 class MemoryBudgetTest {
     private static final long MIB = 1 << 20;
 

@@ -9,6 +9,7 @@ import io.grpc.MethodDescriptor;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the lookup of a method's protobuf types. */
 class MessageTypesTest {
     @Test
     void theTypesAreTheSameWithAndWithoutASchema() {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Names without a server behind them: they answer when the test says so. */
+/** Tests host name resolution with a fake resolver that responds when the test tells it to. */
 @Timeout(30)
 class NameLookupsTest {
     private static final Duration SOON = Duration.ofSeconds(10);
@@ -71,7 +71,7 @@ class NameLookupsTest {
         answers = new CountDownLatch(1);
         for (int i = 0; i < 20; i++) {
             assertThat(names.find("dead" + i, 1))
-                    .as("what it said last time")
+                    .as("the result of the previous lookup")
                     .failsWithin(SOON)
                     .withThrowableThat()
                     .withMessageContaining("name not resolved: dead" + i);

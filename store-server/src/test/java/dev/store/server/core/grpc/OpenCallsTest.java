@@ -14,6 +14,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import org.junit.jupiter.api.Test;
 
+/** Tests the limit on calls in flight. */
 class OpenCallsTest {
     private final OpenCalls calls = new OpenCalls(2);
 
@@ -34,7 +35,7 @@ class OpenCallsTest {
         assertThatThrownBy(this::open)
                 .isInstanceOfSatisfying(StoreException.class, refusal -> assertThat(refusal.code())
                         .isEqualTo(ErrorCode.OVERLOADED))
-                .hasMessageContaining("calls and streams under way: 2");
+                .hasMessageContaining("calls and streams in flight: 2");
 
         first.onComplete();
         open().onCancel();

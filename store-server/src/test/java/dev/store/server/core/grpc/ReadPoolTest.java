@@ -10,6 +10,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests the queue limit and error handling of the read pool. */
 @Timeout(30)
 class ReadPoolTest {
     @Test

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests on which thread a read runs. */
 @Timeout(30)
 class ReadsTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");

@@ -27,7 +27,7 @@ import dev.store.raft.v1.AccessUserRecord;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Each kind of record is found in a response, whether the response is a message or already serialized. */
+/** Tests that each kind of record is found in a response, whether the response is a message or already serialized. */
 class ResponseCheckTest {
     private static final Rights OWN = ownNames();
 

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests that a serial task never runs concurrently and loses no wake-up. */
 @Timeout(30)
 class SerialTaskTest {
     @Test
@@ -93,7 +94,7 @@ class SerialTaskTest {
             thread.start();
         }
         done.await();
-        // Runs that were asked for last are still on their way.
+        // The last scheduled runs may still be pending.
         while (seen.get() < 80_000) {
             Thread.onSpinWait();
         }

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 
-/** Each method is told who asks. */
+/** Tests that each method receives its caller, and that a service cannot be served without authorization. */
 class ServiceMethodsTest {
     private static final OperationId OPERATION =
             OperationId.newBuilder().setClientId(7).setSequence(1).build();

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+/** Tests writing a {@code ByteString} without a copy. */
 class UncopiedTest {
     static Stream<ByteString> kinds() {
         ByteString array = ByteString.copyFromUtf8("0123456789".repeat(100));

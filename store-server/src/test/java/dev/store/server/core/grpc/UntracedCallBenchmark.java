@@ -17,7 +17,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** What a call pays for tracing where no collector is named. */
+/** Measures the cost of tracing for a call when no collector is configured. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -30,7 +30,7 @@ public class UntracedCallBenchmark {
                     .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, new InetSocketAddress(InetAddress.getLoopbackAddress(), 1))
                     .build());
 
-    /** The look for a span, all that is done then. */
+    /** Looks up the call's span, which is the only work in that case. */
     @Benchmark
     public @Nullable TraceContext oneCall() {
         return TracingInterceptor.span(call);

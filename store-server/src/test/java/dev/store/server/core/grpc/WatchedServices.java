@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Services that note what reaches them, and answer when a test says so. */
+/** Fake services that record the requests they receive, and respond when a test tells them to. */
 final class WatchedServices {
     private static final AccessKind KEYS = AccessKind.ACCESS_KIND_KEYS;
 
@@ -36,11 +36,11 @@ final class WatchedServices {
     final List<String> served = new ArrayList<>();
     final CompletableFuture<GetResponse> got = new CompletableFuture<>();
     final CompletableFuture<PutResponse> put = new CompletableFuture<>();
-    /** Of the last get. */
+    /** The deadline of the last get. */
     @Nullable
     Deadline deadline;
 
-    /** The streams, the first one first. */
+    /** The open streams, oldest first. */
     final List<ServerCallStreamObserver<?>> calls = new ArrayList<>();
 
     InProcessServerBuilder addTo(InProcessServerBuilder port) {
@@ -112,7 +112,7 @@ final class WatchedServices {
 
             @Override
             public void onError(Throwable failure) {
-                // The handler of the call has been told already.
+                // The call's cancel handler has already been notified.
             }
 
             @Override
@@ -127,7 +127,7 @@ final class WatchedServices {
         calls.add(call);
     }
 
-    /** Answers the first stream. */
+    /** Sends a response on the first stream. */
     @SuppressWarnings("unchecked")
     <A> void answer(A answer) {
         ((ServerCallStreamObserver<A>) calls.get(0)).onNext(answer);

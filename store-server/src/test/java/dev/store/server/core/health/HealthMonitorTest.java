@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests the gRPC health service. */
 @Timeout(30)
 class HealthMonitorTest {
     private final ScriptedReplica replica = new ScriptedReplica();

@@ -15,7 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What a node says to who decides whether it gets calls, and whether it is started again. */
+/** Tests the liveness, startup and readiness probes. */
 class ProbesTest extends OneNode {
     private static final MemberAddress VOTER = new MemberAddress(1, "n1", "127.0.0.1:1", "127.0.0.1:2", false);
     private static final MemberAddress ADDED = new MemberAddress(1, "n1", "127.0.0.1:1", "127.0.0.1:2", true);
@@ -45,7 +45,7 @@ class ProbesTest extends OneNode {
         assertThat(failures(glance.isReady())).isEmpty();
     }
 
-    /** To start it again would not bring the others back. */
+    /** Restarting this member would not bring the others back. */
     @Test
     void withoutALeaderAMemberIsNotReadyButLives() {
         Glance glance = new Glance(info(null, 40, false, VOTER), false, false);
@@ -60,7 +60,7 @@ class ProbesTest extends OneNode {
         Glance glance = new Glance(info(null, -1, false, ADDED), false, false);
 
         livesAndHasStarted(glance);
-        assertThat(failures(glance.isReady())).contains("the node waits to be added to a cluster");
+        assertThat(failures(glance.isReady())).contains("the node is waiting to be added to a cluster");
     }
 
     @Test
@@ -68,11 +68,11 @@ class ProbesTest extends OneNode {
         Glance glance = new Glance(info("n2", -1, false, VOTER), false, false);
 
         assertThat(failures(glance.lives())).isEmpty();
-        assertThat(failures(glance.hasStarted())).containsExactly("it is being sent by another member");
+        assertThat(failures(glance.hasStarted())).containsExactly("the state is being received from another member");
         assertThat(failures(glance.isReady())).containsExactly("applied -1 of 40 entries");
     }
 
-    /** Else the disks of all members, which fill up together, would keep away who wants to delete. */
+    /** The disks of all members fill up together, so otherwise no client could reach a member to delete data. */
     @Test
     void aMemberWhoseDiskIsFullIsReadyAndSaysSo() {
         Glance glance = new Glance(info("n2", 40, true, VOTER), false, true);
@@ -80,7 +80,7 @@ class ProbesTest extends OneNode {
         livesAndHasStarted(glance);
         assertThat(failures(glance.isReady())).isEmpty();
         assertThat(Probes.text("readyz", glance.isReady(), true))
-                .endsWith("[+]disk ok: so full that only deletions are stored\nreadyz check passed\n");
+                .endsWith("[+]disk ok: the disk is full, and only deletes are accepted\nreadyz check passed\n");
     }
 
     @Test
@@ -88,7 +88,7 @@ class ProbesTest extends OneNode {
         Glance glance = new Glance(info("n2", 40, true, VOTER), true, false);
 
         livesAndHasStarted(glance);
-        assertThat(failures(glance.isReady())).containsExactly("the node stops");
+        assertThat(failures(glance.isReady())).containsExactly("the node is stopping");
     }
 
     @Test

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the HTTP port with TLS and client certificates. */
 @Timeout(60)
 class EncryptedHttpPortTest {
     private static final Endpoint ANY = new Endpoint("127.0.0.1", 0);
@@ -48,7 +49,7 @@ class EncryptedHttpPortTest {
     @TempDir
     Path folder;
 
-    /** Notes for whom a guest calls. */
+    /** Records the client certificate of each call that an adapter makes. */
     private static final class Names implements ServerInterceptor {
         private final List<@Nullable String> seen = Collections.synchronizedList(new ArrayList<>());
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests the routing, limits and connection hand-over of the HTTP server. */
 @Timeout(60)
 class HttpPortTest {
     private static final Endpoint ANY = new Endpoint("127.0.0.1", 0);
@@ -103,7 +104,7 @@ class HttpPortTest {
         assertThat(answer.body()).contains("https://shop.example").doesNotContain("pong");
     }
 
-    /** Sends everything before it reads, as most clients do. */
+    /** Sends the whole request before it reads, as most clients do. */
     private String post(String path, String length, byte[] body) throws Exception {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port.port())) {
             OutputStream out = socket.getOutputStream();
@@ -164,7 +165,7 @@ class HttpPortTest {
             }
             TestCluster.await("all of it", () -> RequestMemory.heldBytes() >= (long) slow.size() * body.length);
 
-            assertThat(post("/length", length, body)).startsWith("HTTP/1.1 429").contains("requests under way");
+            assertThat(post("/length", length, body)).startsWith("HTTP/1.1 429").contains("requests in flight");
             assertThat(post("/length", "Content-Length: 2", new byte[2])).endsWith("2 bytes");
         } finally {
             for (Socket socket : slow) {

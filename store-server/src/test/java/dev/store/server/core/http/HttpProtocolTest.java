@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Unusual but valid uses of HTTP/1, on the client port and on the HTTP port. */
+/** Tests unusual but valid uses of HTTP/1, on the client port and on the HTTP port. */
 @Timeout(60)
 class HttpProtocolTest {
     private static final String CLOSE = "Connection: close\r\n";

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** An HTTP route that checks no permission is denied, unless it is declared public. */
+/** Tests that an HTTP route that checks no permission is denied, unless it is declared public. */
 class PermissionChecksTest extends OneNode {
     private static final Endpoint ANY = new Endpoint("127.0.0.1", 0);
 

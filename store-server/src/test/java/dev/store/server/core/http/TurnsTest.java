@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
+/** Tests the asynchronous semaphore. */
 class TurnsTest {
     private final Turns turns = new Turns(1);
 

@@ -19,7 +19,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** What a node answers Prometheus. */
+/** Tests a node's {@code /metrics} endpoint. */
 class MetricsPageTest extends OneNode {
     private final HttpClient client = HttpClient.newHttpClient();
 
@@ -69,7 +69,7 @@ class MetricsPageTest extends OneNode {
         assertThat(lines).noneMatch(line -> line.contains(name()));
     }
 
-    /** Prometheus drops a scrape in which a family comes twice. */
+    /** Prometheus rejects a scrape in which a metric family occurs twice. */
     @Test
     void eachFamilyIsThereOnce() throws Exception {
         HttpResponse<String> page = scrape();
@@ -84,7 +84,7 @@ class MetricsPageTest extends OneNode {
         assertThat(page.headers().firstValue("content-type")).hasValue("text/plain; version=0.0.4; charset=utf-8");
     }
 
-    /** What comes with Store looks at nothing that is not there. */
+    /** The bundled alerts and dashboard refer only to metrics that exist. */
     @Test
     void alertsAndDashboardAskForFiguresThatThereAre() throws Exception {
         var unused = node().kv()

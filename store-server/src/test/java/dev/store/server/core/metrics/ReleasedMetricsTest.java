@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Alerts and dashboards that were written for a released commit keep finding their metrics and labels. */
+/** Checks that alerts and dashboards that were written for a released commit keep finding their metrics and labels. */
 class ReleasedMetricsTest extends OneNode {
     private static final Pattern LABEL = Pattern.compile("[{,](\\w+)=\"");
 

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
-/** What Prometheus' {@code http_sd} is told. Each test has a namespace of its own. */
+/** Tests the targets that Prometheus' {@code http_sd} receives. Each test has its own namespace. */
 class ScrapeTargetsTest extends OneNode {
     private final HttpClient client = HttpClient.newHttpClient();
 

@@ -63,7 +63,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
-/** Three members that take nothing but TLS. */
+/** Tests a cluster of three members that require TLS. */
 @Timeout(60)
 class EncryptedClusterTest {
     private static final List<String> MEMBERS = List.of("n1.member.store", "n2.member.store", "n3.member.store");
@@ -228,7 +228,7 @@ class EncryptedClusterTest {
         assertThat(answer.body()).contains("only connections with TLS");
     }
 
-    /** One that could speak HTTP/2 as well is not taken for gRPC. */
+    /** A client that offers HTTP/2 as well as HTTP/1.1 is not mistaken for a gRPC client. */
     @ParameterizedTest
     @EnumSource
     void httpIsServedOnTheClientPortToo(HttpClient.Version version) throws Exception {
@@ -236,7 +236,7 @@ class EncryptedClusterTest {
 
         assertThat(client.send(http("/health").build(), BodyHandlers.ofString()).body())
                 .isEqualTo("{\"health\":\"true\"}");
-        // One record of TLS has 16 KiB, and one read of a socket brings several.
+        // A TLS record holds 16 KiB, and one socket read can return several.
         for (int bytes : new int[] {100, 20_000, 40_000, 100_000, 700_000, 40_000}) {
             String value = Base64.getEncoder().encodeToString(new byte[bytes]);
             HttpRequest put = http("/v3/kv/put")
@@ -252,7 +252,7 @@ class EncryptedClusterTest {
         }
     }
 
-    /** The JDK's client waits between its head and its body; others do not. */
+    /** The JDK's client pauses between the headers and the body, but other clients do not. */
     @Test
     void aRequestThatComesInOnePieceIsServedWhole() throws Exception {
         SSLContext tls = SSLContext.getInstance("TLS");
@@ -289,10 +289,10 @@ class EncryptedClusterTest {
         X509Bundle member = authority.issue("CN=n9", builder -> builder.addSanDnsName("n9.member.store"));
         X509Bundle rogue = strangers.issue("CN=n1", builder -> builder.addSanDnsName("n1.member.store"));
 
-        assertThat(asMember(alice).getDescription()).contains("not a member's");
-        assertThat(asMember(null).getDescription()).contains("not a member's");
+        assertThat(asMember(alice).getDescription()).contains("not a member certificate");
+        assertThat(asMember(null).getDescription()).contains("not a member certificate");
         assertThat(asMember(rogue).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-        // It is believed, and then asked for its cluster.
+        // The certificate is accepted, and the call then fails the cluster check.
         assertThat(asMember(member).getDescription()).contains("cluster of the caller: null");
     }
 
@@ -353,7 +353,7 @@ class EncryptedClusterTest {
                 Socket socket = new Socket(InetAddress.getLoopbackAddress(), clientPort());
                 silent.add(socket);
                 if (i % 10 == 0) {
-                    // The beginning of a handshake that does not go on.
+                    // The start of a handshake that never continues.
                     socket.getOutputStream().write(new byte[] {22, 3, 1, 2, 0, 1, 0});
                 }
             }
@@ -375,7 +375,7 @@ class EncryptedClusterTest {
         Thread load = new Thread(() -> {
             while (!done.get()) {
                 try {
-                    // Each on a connection of its own: handshakes meet the change too.
+                    // Use a new connection for each call, so that handshakes also overlap with the reload.
                     ManagedChannel channel = dial(null);
                     put(channel);
                     channel.shutdownNow();
@@ -388,7 +388,7 @@ class EncryptedClusterTest {
         load.start();
         BigInteger renewed =
                 authority.write("node", "CN=node", MEMBERS).getCertificate().getSerialNumber();
-        TestCluster.await("the renewed certificate is shown", () -> shown().equals(renewed));
+        TestCluster.await("the renewed certificate is presented", () -> shown().equals(renewed));
         int before = calls.get();
         TestCluster.await("calls after it", () -> calls.get() > before + 3);
         done.set(true);
@@ -417,7 +417,7 @@ class EncryptedClusterTest {
         try {
             assertThat(put(open)).isPositive();
             authority.revoke("ca.crl", mallory);
-            TestCluster.await("the connection ends and no other is made", () -> !puts(open));
+            TestCluster.await("the connection is closed and cannot be reopened", () -> !puts(open));
             assertThatThrownBy(() -> put(open)).isInstanceOf(StatusRuntimeException.class);
         } finally {
             open.shutdownNow();

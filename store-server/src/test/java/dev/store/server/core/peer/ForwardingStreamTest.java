@@ -34,7 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Both ends of a forwarding stream over a real connection. The test decides the outcome of each command. */
+/** Tests both ends of a forwarding stream over a real connection. The test decides the outcome of each command. */
 @Timeout(60)
 class ForwardingStreamTest {
     private static final Duration LONG = Duration.ofSeconds(50);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Members connect to each other directly, whatever proxy the JVM is configured with. */
+/** Tests that members connect to each other directly, whatever proxy the JVM is configured with. */
 @Timeout(60)
 class ProxySettingsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
+/** Tests when a peer channel reconnects. */
 class RedialTest {
     private final AtomicLong now = new AtomicLong(1);
     private final FakeChannel channel = new FakeChannel();

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests the calls to another member, and the mapping of their errors. */
 @Timeout(60)
 class RemoteMemberTest {
     private static final UUID CLUSTER = UUID.nameUUIDFromBytes(new byte[] {1});
@@ -123,7 +124,7 @@ class RemoteMemberTest {
 
     @Test
     void aMemberThatIsDownSurelyDidNothing() throws Exception {
-        // Until the port is closed it still takes connections, and a call over one may have been carried out.
+        // The port accepts connections until it is closed, and a call on such a connection may have been executed.
         server.shutdownNow().awaitTermination();
 
         StoreException failure = failure(members.at(endpoint).propose(Command.getDefaultInstance()));
@@ -184,7 +185,7 @@ class RemoteMemberTest {
         return GrpcErrors.fromGrpc(call.handle((answer, failure) -> failure).join());
     }
 
-    /** A member that answers what a test wants. */
+    /** A fake member whose responses the test sets. */
     private static final class Answering implements MemberCalls {
         private final CompletableFuture<Void> received = new CompletableFuture<>();
         private volatile @Nullable Command proposed;

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests peer authentication by callback, and the member secret. */
 @Timeout(120)
 class VouchingTest {
     @TempDir

@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
+/** Tests that streams are closed after a member loses contact with the leader. */
 class CutOffTest {
     private final AtomicBoolean leader = new AtomicBoolean(true);
     private final AtomicLong nanos = new AtomicLong(-5);
@@ -39,7 +40,7 @@ class CutOffTest {
         assertThat(ended).singleElement().satisfies(error -> assertThat(error.code())
                 .isEqualTo(ErrorCode.NOT_READY));
 
-        // Who came meanwhile has as long.
+        // Streams that were opened in the meantime get the same period.
         seconds(9);
         assertThat(ended).hasSize(1);
         seconds(1);

@@ -6,6 +6,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the canonical form of instance addresses. */
 class HostAddressTest {
     @ParameterizedTest
     @CsvSource({

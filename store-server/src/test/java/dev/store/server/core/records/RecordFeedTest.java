@@ -38,7 +38,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The feed over a real keyspace in RocksDB. */
+/** Tests the record feed on a real keyspace in RocksDB. */
 class RecordFeedTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
@@ -209,7 +209,7 @@ class RecordFeedTest {
         };
     }
 
-    /** Copies what it is told. */
+    /** A view that keeps a copy of the records it receives. */
     private static final class Copy implements RecordView {
         private final Set<RecordKind> kinds;
         private final TreeMap<String, String> loading = new TreeMap<>();

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+/** Tests that new records are rejected when their memory budget is full. */
 class RoomForRecordsTest {
     private static final ByteString KNOWN = RecordKey.of(RecordKind.INSTANCE, "known");
     private static final ByteString NEW = RecordKey.of(RecordKind.INSTANCE, "new");
@@ -37,8 +38,8 @@ class RoomForRecordsTest {
         assertThat(room.refusal(adds)).hasValueSatisfying(refusal -> {
             assertThat(refusal.code()).isEqualTo(ErrorCode.OVERLOADED);
             assertThat(refusal)
-                    .hasMessage("memory for things: 1000 bytes (expected: less than 1000; remove some, or raise -Xmx on"
-                            + " all members)");
+                    .hasMessage("memory for things: 1000 bytes (expected: less than 1000; delete some, or raise -Xmx"
+                            + " on all members)");
         });
         assertThat(room.refusal(command(RecordCommand.by(Caller.job("test")).putIfMissing(NEW, StringValue.of("x")))))
                 .as("within another transaction")
@@ -50,7 +51,7 @@ class RoomForRecordsTest {
         room.within(() -> true);
 
         assertThat(room.refusal(command(RecordCommand.by(Caller.job("test")).put(NEW, StringValue.of("x")))))
-                .hasValueSatisfying(refusal -> assertThat(refusal).hasMessageContaining("no room with all else"));
+                .hasValueSatisfying(refusal -> assertThat(refusal).hasMessageContaining("the overall memory budget is full"));
         assertThat(room.refusal(command(RecordCommand.by(Caller.job("test")).put(KNOWN, StringValue.of("x")))))
                 .isEmpty();
     }

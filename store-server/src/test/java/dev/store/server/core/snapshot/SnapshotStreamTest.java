@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the heartbeats and progress checks of a snapshot stream. */
 class SnapshotStreamTest {
     private static final int CHUNK = 256 * 1024;
 
@@ -112,7 +113,7 @@ class SnapshotStreamTest {
         assertThat(call.completed).isTrue();
     }
 
-    /** Looks when the test says so. */
+    /** A timer that runs its task when the test tells it to. */
     private static final class ManualTimer extends ScheduledThreadPoolExecutor {
         private @Nullable Runnable task;
 

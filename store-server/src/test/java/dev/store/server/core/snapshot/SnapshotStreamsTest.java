@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whoever goes, or breaks, leaves neither a file nor holds one of the two places. */
+/** Tests that a cancelled or failed snapshot leaves no file behind and releases its stream slot. */
 class SnapshotStreamsTest {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final ScriptedReplica replica = new ScriptedReplica();
@@ -65,7 +65,7 @@ class SnapshotStreamsTest {
         return call;
     }
 
-    /** Both places can be taken, and the folder is empty. */
+    /** Checks that both slots are free and the directory is empty. */
     private void assertNothingStays() {
         assertThat(folder).isEmptyDirectory();
         List<AnswersTaken<SnapshotChunk>> both = List.of(start(), start());

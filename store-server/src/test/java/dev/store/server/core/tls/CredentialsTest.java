@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files as people mix them up; each is told of in one line that names the file and says what to do. */
+/** Tests common mistakes with TLS files. Each must be reported in one line that names the file and the remedy. */
 class CredentialsTest {
     @TempDir
     Path folder;
@@ -133,9 +133,9 @@ class CredentialsTest {
     void expiredAndFutureCertificatesSaySo() throws Exception {
         Instant now = Instant.now();
         write("n1", n1().notBefore(now.minus(Duration.ofDays(9))).notAfter(now.minus(Duration.ofDays(2))));
-        refusal().hasMessageContaining("has expired at ").hasMessageContaining("a renewed one");
+        refusal().hasMessageContaining("expired at ").hasMessageContaining("a renewed certificate");
         write("n1", n1().notBefore(now.plus(Duration.ofDays(2))).notAfter(now.plus(Duration.ofDays(9))));
-        refusal().hasMessageContaining("is valid from ").hasMessageContaining("a clock that is right");
+        refusal().hasMessageContaining("is not valid before ").hasMessageContaining("a correct clock");
     }
 
     @Test
@@ -143,10 +143,10 @@ class CredentialsTest {
         write("n1", new CertificateBuilder().subject("CN=n1").addSanDnsName("host.example"));
         refusal().hasMessageContaining("has the DNS names [host.example] (expected: n1.member.store among them");
         write("n1", n1().addExtendedKeyUsageServerAuth());
-        refusal().hasMessageContaining("is not for both servers and clients");
+        refusal().hasMessageContaining("is not valid for both servers and clients");
         new TestAuthority(folder, "other").write("n1", "CN=n1", List.of("n1.member.store"));
         refusal()
-                .hasMessageContaining("was issued by CN=other, which is none of tls.authorities")
+                .hasMessageContaining("was issued by CN=other, which is not in tls.authorities")
                 .hasMessageContaining("CN=ca");
     }
 
@@ -160,12 +160,12 @@ class CredentialsTest {
             write("n1", n1().notBefore(now.minus(Duration.ofDays(9))).notAfter(now.minus(Duration.ofDays(2))));
             node.reload();
             node.reload();
-            assertThat(node.problems()).singleElement().asString().contains("has expired at");
+            assertThat(node.problems()).singleElement().asString().contains("expired at");
 
             write("n1", n1().notBefore(now.plus(Duration.ofDays(2))).notAfter(now.plus(Duration.ofDays(9))));
             node.reload();
             node.reload();
-            assertThat(node.problems()).singleElement().asString().contains("is valid from");
+            assertThat(node.problems()).singleElement().asString().contains("is not valid before");
         }
     }
 
@@ -220,7 +220,7 @@ class CredentialsTest {
     @Test
     void authoritiesMustBeSome() {
         settings.put("tls.authorities", folder.resolve("n1.crt").toString());
-        refusal().hasMessageContaining("holds the certificate of CN=n1, which is no CA");
+        refusal().hasMessageContaining("contains the certificate of CN=n1, which is not a CA");
     }
 
     @Test
@@ -250,6 +250,6 @@ class CredentialsTest {
         assertThat(read().disbelief(List.of(old.getCertificate()))).isNull();
         assertThat(read().disbelief(List.of(old.getCertificate(), authority.ca().getCertificate())))
                 .isNull();
-        assertThat(read().disbelief(List.of(stranger.getCertificate()))).contains("none of tls.authorities");
+        assertThat(read().disbelief(List.of(stranger.getCertificate()))).contains("not issued by a CA in tls.authorities");
     }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A folder of certificates as people leave it behind. */
+/** Tests a directory of proxy certificates with missing, mismatched and expired files. */
 class HandedCertificatesTest {
     @TempDir
     Path folder;
@@ -81,7 +81,7 @@ class HandedCertificatesTest {
         try (HandedCertificates handed = open()) {
             assertThat(handed.of("n2")).isNull();
             assertThat(handed.of("ca")).isNull();
-            assertThat(handed.problems()).singleElement().asString().contains("n2.pem: is that of a member");
+            assertThat(handed.problems()).singleElement().asString().contains("n2.pem: is a member certificate");
         }
     }
 
@@ -92,7 +92,7 @@ class HandedCertificatesTest {
                 .notAfter(Instant.now().minus(Duration.ofDays(1)))));
         try (HandedCertificates handed = open()) {
             assertThat(handed.of("old")).isNull();
-            assertThat(handed.problems()).singleElement().asString().contains("old.pem: has expired");
+            assertThat(handed.problems()).singleElement().asString().contains("old.pem: expired at");
         }
     }
 

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Fuzzes the PEM parser with damaged key files. */
 class PemFileFuzzTest {
     @Test
     void aDamagedFileIsRefusedWithAReasonOrYieldsItsKey() throws Exception {

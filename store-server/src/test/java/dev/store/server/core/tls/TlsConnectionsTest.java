@@ -25,12 +25,13 @@ import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the handshake limit, and the closing of connections whose certificate is no longer valid. */
 class TlsConnectionsTest {
     private final AtomicLong nanos = new AtomicLong();
     private final List<String> ended = new ArrayList<>();
     private final TlsConnections connections = new TlsConnections(
             () -> {
-                throw new AssertionError("no certificate was shown");
+                throw new AssertionError("no certificate was presented");
             },
             chain -> false,
             nanos::get,

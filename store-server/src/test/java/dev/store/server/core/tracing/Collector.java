@@ -17,13 +17,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.zip.GZIPInputStream;
 
-/** Takes spans as OpenTelemetry's collector does: protobuf over HTTP. */
+/** A fake OpenTelemetry collector, which receives spans as protobuf over HTTP. */
 final class Collector implements AutoCloseable {
     private final HttpServer server;
     private final Queue<Received> spans = new ConcurrentLinkedQueue<>();
     final Set<String> authorizations = ConcurrentHashMap.newKeySet();
 
-    /** @param member that sent it */
+    /**
+     * @param member the member that sent the span
+     */
     record Received(String member, Span span) {
         String trace() {
             return HexFormat.of().formatHex(span.getTraceId().toByteArray());
@@ -48,7 +50,7 @@ final class Collector implements AutoCloseable {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
-    /** What was sent of a trace. */
+    /** The received spans of a trace. */
     List<Received> of(String trace) {
         return spans.stream().filter(span -> span.trace().equals(trace)).toList();
     }

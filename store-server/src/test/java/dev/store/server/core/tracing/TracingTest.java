@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a collector gets of a cluster. */
+/** Tests the spans that a collector receives from a cluster. */
 class TracingTest {
     private static final String APPLICATION = "00f067aa0ba902b7";
 

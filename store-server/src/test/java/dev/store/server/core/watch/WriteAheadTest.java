@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/** Tests the allocation of write windows to watch streams. */
 class WriteAheadTest {
     private final WriteAhead writeAhead = new WriteAhead();
 
