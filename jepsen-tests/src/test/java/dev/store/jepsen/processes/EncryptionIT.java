@@ -82,7 +82,7 @@ class EncryptionIT {
 
     private static void awaitTaken(Cluster cluster, int times) {
         Await.until(Await.PATIENCE, "all members to reload their certificates", () -> cluster.nodes().stream()
-                .allMatch(node -> node.logTail(Integer.MAX_VALUE).split("certificates taken over", -1).length > times));
+                .allMatch(node -> node.logTail(Integer.MAX_VALUE).split("certificates reloaded", -1).length > times));
     }
 
     private static X509Bundle authority(String name) throws Exception {

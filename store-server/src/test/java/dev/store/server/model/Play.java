@@ -65,7 +65,7 @@ final class Play {
                 seed++;
                 Files.writeString(next, seed + "\n");
             } while (System.nanoTime() - end < 0);
-            System.out.println(name(face) + ": seeds " + begin + " to " + (seed - 1) + " keep what is promised");
+            System.out.println(name(face) + ": seeds " + begin + " to " + (seed - 1) + " passed");
         } catch (Exception | AssertionError e) {
             broken = true;
             System.out.println(
@@ -84,7 +84,7 @@ final class Play {
                 throw e;
             }
             System.out.println(
-                    name(face) + ": seed " + seed + " shows nothing, the server did not answer in time: " + e);
+                    name(face) + ": seed " + seed + " is inconclusive, because the server timed out: " + e);
         }
     }
 

@@ -48,6 +48,6 @@ class ChangedRightsTest extends OneNode {
         assertThat(places(client.next())).isOne();
 
         rights.role("keys", keys);
-        assertThat(client.end()).hasMessageContaining("the rights of the caller have changed");
+        assertThat(client.end()).hasMessageContaining("the caller's permissions have changed");
     }
 }
