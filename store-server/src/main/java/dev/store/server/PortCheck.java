@@ -11,8 +11,8 @@ import java.net.ServerSocket;
 import java.net.UnknownHostException;
 
 /**
- * Finds out before anything starts whether an address can be listened on, because the libraries that open it later say
- * less, and one of them ends the process by itself.
+ * Checks that an address can be bound before anything starts. The libraries that open it later give less helpful
+ * errors, and one of them exits the process.
  */
 final class PortCheck {
     private PortCheck() {}
@@ -21,7 +21,7 @@ final class PortCheck {
      * Checks an address.
      *
      * @param key the setting that names it
-     * @throws StartFailure if it cannot be listened on
+     * @throws StartFailure if it cannot be bound
      */
     static void check(String key, Endpoint endpoint) {
         try (ServerSocket socket = new ServerSocket()) {

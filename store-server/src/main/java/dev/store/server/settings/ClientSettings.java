@@ -25,10 +25,10 @@ public record ClientSettings(
 
     static final Section SECTION = new Section("client");
     static final Setting<Endpoint> LISTEN =
-            SECTION.setting("listen", Kind.ENDPOINT, "127.0.0.1:7400", "Address that the client port listens on, for gRPC and HTTP.");
+            SECTION.setting("listen", Endpoint.TYPE, "127.0.0.1:7400", "Address that the client port listens on, for gRPC and HTTP.");
     static final Setting<Optional<Endpoint>> ADVERTISE = SECTION.setting(
             "advertise",
-            Kind.optional(Kind.ENDPOINT),
+            Kind.optional(Endpoint.TYPE),
             "",
             "host:port at which clients and members reach the client port. Default: this node's entry in"
                     + " cluster.members, or else client.listen.");

@@ -16,7 +16,7 @@ public record DnsSettings(Optional<Endpoint> listen, boolean chosen, Duration tt
     static final Section SECTION = new Section("dns");
     static final Setting<Optional<Endpoint>> LISTEN = SECTION.setting(
             "listen",
-            Kind.optional(Kind.ENDPOINT),
+            Kind.optional(Endpoint.TYPE),
             "",
             "host:port that the DNS port listens on, for UDP and TCP. Default: 127.0.0.1 and the port of"
                     + " client.listen plus 3, normally 7403. The default port is local to this machine, and is"

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 public record Endpoint(String host, int port) {
     static final int MAX_PORT = 65_535;
 
+    /** The type of a setting whose value is an endpoint. */
+    static final Kind<Endpoint> TYPE = Kind.any("host:port", Endpoint::parse);
+
     public Endpoint {
         if (host.isEmpty() || host.chars().anyMatch(c -> c <= ' ' || c == '/' || c == '=' || c == ',')) {
             throw new IllegalArgumentException("a host name or address before the port");

@@ -14,7 +14,7 @@ public record HttpSettings(Optional<Endpoint> listen, boolean chosen) {
     static final Section SECTION = new Section("http");
     static final Setting<Optional<Endpoint>> LISTEN = SECTION.setting(
             "listen",
-            Kind.optional(Kind.ENDPOINT),
+            Kind.optional(Endpoint.TYPE),
             "",
             "host:port that the HTTP port listens on. It serves all HTTP interfaces, including etcd's"
                     + " JSON gateway. Default: 127.0.0.1 and the port of client.listen plus 2, normally 7402. The"

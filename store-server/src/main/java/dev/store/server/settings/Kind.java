@@ -33,7 +33,6 @@ record Kind<T>(String label, Function<String, T> parser, Predicate<T> allowed, S
 
     static final Kind<Path> FOLDER = any("text", text -> path(text, "a directory"));
     static final Kind<Path> FILE = any("text", text -> path(text, "a file"));
-    static final Kind<Endpoint> ENDPOINT = any("host:port", Endpoint::parse);
     static final Kind<Boolean> SWITCH = any("true or false", text -> read(text, Kind::truth, "true or false"));
     static final Kind<UUID> ID = any(
             "text", text -> read(text, Kind::id, "a UUID such as 6ba7b810-9dad-41d1-80b4-00c04fd430c8, or nothing"));
@@ -119,7 +118,8 @@ record Kind<T>(String label, Function<String, T> parser, Predicate<T> allowed, S
         return new Kind<>(label, parser, allowed.or(value::equals), range + ", or " + text + " for " + meaning, list);
     }
 
-    private static <T> Kind<T> any(String label, Function<String, T> parser) {
+    /** A type that allows every value that its parser accepts. */
+    static <T> Kind<T> any(String label, Function<String, T> parser) {
         return new Kind<>(label, parser, value -> true, "", false);
     }
 

@@ -1,5 +1,7 @@
 package dev.store.server.settings;
 
+import java.util.List;
+import java.util.function.Function;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -13,10 +15,10 @@ final class Problems {
         found.add(problem);
     }
 
-    /** Throws if anything is wrong. */
-    void throwIfAny() {
+    /** Throws the exception that the factory creates from the errors, if there are any. */
+    void throwIfAny(Function<List<String>, RuntimeException> factory) {
         if (!found.isEmpty()) {
-            throw new SettingsException(new ArrayList<>(found));
+            throw factory.apply(new ArrayList<>(found));
         }
     }
 }

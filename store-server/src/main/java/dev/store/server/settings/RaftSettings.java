@@ -21,10 +21,10 @@ public record RaftSettings(
 
     static final Section SECTION = new Section("raft");
     static final Setting<Endpoint> LISTEN =
-            SECTION.setting("listen", Kind.ENDPOINT, "127.0.0.1:7401", "Address that the Raft port listens on, for other members.");
+            SECTION.setting("listen", Endpoint.TYPE, "127.0.0.1:7401", "Address that the Raft port listens on, for other members.");
     static final Setting<Optional<Endpoint>> ADVERTISE = SECTION.setting(
             "advertise",
-            Kind.optional(Kind.ENDPOINT),
+            Kind.optional(Endpoint.TYPE),
             "",
             "host:port at which other members reach the Raft port. Default: this node's entry in"
                     + " cluster.members, or else raft.listen.");

@@ -13,7 +13,7 @@ public final class SettingsLoader {
         Problems problems = new Problems();
         Values values = sources.read(ServerSettings.CATALOG, problems);
         ServerSettings settings = new ServerSettings(values);
-        problems.throwIfAny();
+        problems.throwIfAny(SettingsException::new);
         return new EffectiveSettings(settings, values);
     }
 }

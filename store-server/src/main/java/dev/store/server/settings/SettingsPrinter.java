@@ -4,9 +4,9 @@ import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Writes the effective settings for people (YAML with the origin of each value) and for programs (JSON). */
+/** Prints the effective settings with the source of each value, as YAML or JSON. */
 public final class SettingsPrinter {
-    /** What YAML reads as plain text however it is written. */
+    /** Values that need no quotes in YAML. */
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9./][A-Za-z0-9._/-]*(:[0-9]+)?");
 
     private SettingsPrinter() {}
@@ -46,7 +46,7 @@ public final class SettingsPrinter {
                 .collect(Collectors.joining(",\n", "{\n", "\n}\n"));
     }
 
-    /** What differs from the defaults, on one line, for the log. */
+    /** The explicitly set values on one line, for the log. */
     public static String settings(EffectiveSettings effective) {
         Values values = effective.values();
         return values.catalog().settings().stream()

@@ -5,11 +5,11 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Locale;
 
-/** Finds what somebody probably meant. */
+/** Suggests the closest known name for a misspelled one. */
 public final class Suggestion {
     private Suggestion() {}
 
-    /** A sentence that names the nearest candidate, or says nothing if none is near. */
+    /** Returns a "did you mean" clause with the closest candidate, or an empty string if none is close. */
     public static String forName(String unknown, Collection<String> candidates) {
         String wanted = unknown.toLowerCase(Locale.ROOT);
         return candidates.stream()
@@ -22,7 +22,7 @@ public final class Suggestion {
     private static int score(String wanted, String candidate) {
         String plain = candidate.toLowerCase(Locale.ROOT);
         String lastPart = plain.substring(plain.lastIndexOf('.') + 1);
-        // "names" for "node.name": a forgotten section counts as one mistake.
+        // A missing section, as in "names" for "node.name", counts as one edit.
         return Math.min(EditDistance.between(wanted, plain), 1 + EditDistance.between(wanted, lastPart));
     }
 }

@@ -45,9 +45,9 @@ class SectionTest {
         static final Setting<Duration> PAUSE =
                 SECTION.setting("the-pause", Kind.duration("1s", "1h"), "1m", "How long.");
         static final Setting<Endpoint> LISTEN =
-                SECTION.setting("listen", Kind.ENDPOINT, "127.0.0.1:1", "Where it listens.");
+                SECTION.setting("listen", Endpoint.TYPE, "127.0.0.1:1", "Where it listens.");
         static final Setting<Optional<Endpoint>> OTHER =
-                SECTION.setting("other", Kind.optional(Kind.ENDPOINT), "", "Another place.");
+                SECTION.setting("other", Kind.optional(Endpoint.TYPE), "", "Another place.");
         static final Setting<Boolean> ON = SECTION.setting("on", Kind.SWITCH, "false", "Whether it is on.");
         static final Setting<List<AddressRange>> FROM =
                 SECTION.setting("from", Kind.listOf("ranges", AddressRange::parse), "", "Who may come.");
@@ -155,7 +155,7 @@ class SectionTest {
     private static Sample read(SettingsSources sources) {
         Problems problems = new Problems();
         Sample sample = new Sample(sources.read(CATALOG, problems));
-        problems.throwIfAny();
+        problems.throwIfAny(SettingsException::new);
         return sample;
     }
 

@@ -25,7 +25,7 @@ class SettingsFuzzTest {
             Problems problems = new Problems();
             SettingsFile.read(new Catalog(List.of()), file, problems);
             try {
-                problems.throwIfAny();
+                problems.throwIfAny(SettingsException::new);
             } catch (SettingsException e) {
                 assertThat(e.getMessage()).contains(file.toString());
             }

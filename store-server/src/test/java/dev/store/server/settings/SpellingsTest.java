@@ -19,7 +19,7 @@ class SpellingsTest {
     private static final Section SECTION = new Section("typed");
     private static final Setting<Duration> TIME = SECTION.setting("time", Kind.duration("0", "365d"), "0", "");
     private static final Setting<Long> SIZE = SECTION.setting("size", Kind.size("0", "1TiB"), "0", "");
-    private static final Setting<Endpoint> ADDRESS = SECTION.setting("address", Kind.ENDPOINT, "a:1", "");
+    private static final Setting<Endpoint> ADDRESS = SECTION.setting("address", Endpoint.TYPE, "a:1", "");
     private static final Setting<Boolean> TRUTH = SECTION.setting("truth", Kind.SWITCH, "false", "");
     private static final Setting<List<String>> LIST =
             SECTION.setting("list", Kind.listOf("words", Function.identity()), "", "");
@@ -64,7 +64,7 @@ class SpellingsTest {
                     case "truth" -> String.valueOf(values.get(TRUTH));
                     default -> String.join(" ", values.get(LIST));
                 };
-        problems.throwIfAny();
+        problems.throwIfAny(SettingsException::new);
         return value;
     }
 }
