@@ -46,7 +46,8 @@ class SwitchOverTest {
         try (TestCluster cluster = TestCluster.start(folder, 3, Map.of());
                 StoreClient administrator = client(cluster).build()) {
             Load unknown = new Load(client(cluster));
-            assertThat(whyAForgedStreamIsRefused(cluster.node(0))).contains("member \"n2\" did not confirm that it made this call");
+            assertThat(whyAForgedStreamIsRefused(cluster.node(0)))
+                    .contains("member \"n2\" did not confirm that it made this call");
             administrator
                     .access()
                     .users()
@@ -66,8 +67,10 @@ class SwitchOverTest {
             known.close();
 
             assertThat(failures).isEmpty();
-            assertThat(whyAForgerIsRefused(cluster.node(0), "n2")).contains("member \"n2\" did not confirm that it made this call");
-            assertThat(whyAForgerIsRefused(cluster.node(0), "n9")).contains("member \"n9\" did not confirm that it made this call");
+            assertThat(whyAForgerIsRefused(cluster.node(0), "n2"))
+                    .contains("member \"n2\" did not confirm that it made this call");
+            assertThat(whyAForgerIsRefused(cluster.node(0), "n9"))
+                    .contains("member \"n9\" did not confirm that it made this call");
         }
     }
 

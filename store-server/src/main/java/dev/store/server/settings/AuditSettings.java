@@ -20,7 +20,10 @@ public record AuditSettings(Optional<Path> file, boolean changes, long maxSizeBy
             "Audit log file. It gets one JSON line for each administrative action, snapshot, login and"
                     + " denied call. Empty: no audit log.");
     private static final Setting<Boolean> CHANGES = SECTION.setting(
-            "changes", Kind.SWITCH, "false", "Whether audit.file also gets a line for each write. Values are not logged.");
+            "changes",
+            Kind.SWITCH,
+            "false",
+            "Whether audit.file also gets a line for each write. Values are not logged.");
     private static final Setting<Long> MAX_SIZE = SECTION.setting(
             "max-size",
             Kind.size("64KiB", "16GiB"),

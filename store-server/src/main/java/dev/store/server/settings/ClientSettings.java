@@ -24,8 +24,8 @@ public record ClientSettings(
         Duration minKeepaliveInterval) {
 
     static final Section SECTION = new Section("client");
-    static final Setting<Endpoint> LISTEN =
-            SECTION.setting("listen", Endpoint.TYPE, "127.0.0.1:7400", "Address that the client port listens on, for gRPC and HTTP.");
+    static final Setting<Endpoint> LISTEN = SECTION.setting(
+            "listen", Endpoint.TYPE, "127.0.0.1:7400", "Address that the client port listens on, for gRPC and HTTP.");
     static final Setting<Optional<Endpoint>> ADVERTISE = SECTION.setting(
             "advertise",
             Kind.optional(Endpoint.TYPE),

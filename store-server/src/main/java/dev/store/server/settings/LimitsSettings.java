@@ -16,7 +16,10 @@ public record LimitsSettings(
 
     static final Section SECTION = new Section("limits");
     private static final Setting<Long> REQUEST_BYTES = SECTION.setting(
-            "request-bytes", Kind.size("64KiB", Limits.REQUEST_BYTES / 1024 + "KiB"), "1536KiB", "Maximum size of a request.");
+            "request-bytes",
+            Kind.size("64KiB", Limits.REQUEST_BYTES / 1024 + "KiB"),
+            "1536KiB",
+            "Maximum size of a request.");
     private static final Setting<Integer> WATCHES_PER_STREAM = SECTION.setting(
             "watches-per-stream",
             Kind.number(1, Limits.WATCHES_PER_STREAM),
@@ -28,7 +31,10 @@ public record LimitsSettings(
             String.valueOf(Limits.WATCHES_PER_MEMBER),
             "Maximum number of watches on this node.");
     private static final Setting<Integer> READ_THREADS = SECTION.setting(
-            "read-threads", Kind.number(1, 256), "2", "Number of threads for range reads, streamed range reads and hashes.");
+            "read-threads",
+            Kind.number(1, 256),
+            "2",
+            "Number of threads for range reads, streamed range reads and hashes.");
     private static final Setting<Integer> READ_QUEUE = SECTION.setting(
             "read-queue",
             Kind.number(1, 1_000_000),

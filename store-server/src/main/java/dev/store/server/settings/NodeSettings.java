@@ -13,8 +13,11 @@ import java.time.Duration;
  */
 public record NodeSettings(String name, Path data, Duration shutdownTimeout, boolean warmUp) {
     static final Section SECTION = new Section("node");
-    static final Setting<String> NAME =
-            SECTION.setting("name", Kind.NAME, "n1", "Name of this node. It must be unique in the cluster, and cannot be changed later.");
+    static final Setting<String> NAME = SECTION.setting(
+            "name",
+            Kind.NAME,
+            "n1",
+            "Name of this node. It must be unique in the cluster, and cannot be changed later.");
     private static final Setting<Path> DATA = SECTION.setting(
             "data",
             Kind.FOLDER,

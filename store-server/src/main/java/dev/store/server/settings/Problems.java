@@ -1,10 +1,10 @@
 package dev.store.server.settings;
 
-import java.util.List;
-import java.util.function.Function;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Collects the errors in the settings, so that they can all be reported at once. */
 final class Problems {

@@ -20,8 +20,8 @@ public record RaftSettings(
         String stepOver) {
 
     static final Section SECTION = new Section("raft");
-    static final Setting<Endpoint> LISTEN =
-            SECTION.setting("listen", Endpoint.TYPE, "127.0.0.1:7401", "Address that the Raft port listens on, for other members.");
+    static final Setting<Endpoint> LISTEN = SECTION.setting(
+            "listen", Endpoint.TYPE, "127.0.0.1:7401", "Address that the Raft port listens on, for other members.");
     static final Setting<Optional<Endpoint>> ADVERTISE = SECTION.setting(
             "advertise",
             Kind.optional(Endpoint.TYPE),

@@ -76,7 +76,13 @@ final class ConfigurationModel implements Model {
                 int at = 0;
                 for (long number : numbers) {
                     int found = meant.subList(at, meant.size()).indexOf(number);
-                    Model.expect(found >= 0, "%s received %s of %s, but its targets were %s", instance, numbers, name, meant);
+                    Model.expect(
+                            found >= 0,
+                            "%s received %s of %s, but its targets were %s",
+                            instance,
+                            numbers,
+                            name,
+                            meant);
                     at += found + 1;
                 }
                 Model.expect(

@@ -83,7 +83,9 @@ final class LocksModel implements Model {
                 case TOGETHER -> together++;
                 case PERMIT -> permits++;
             }
-            hold(alone <= 1 && (alone == 0 || together == 0), alone + " exclusive holders and shared holders: " + together);
+            hold(
+                    alone <= 1 && (alone == 0 || together == 0),
+                    alone + " exclusive holders and shared holders: " + together);
             hold(permits <= PERMITS, permits + " permits");
         }
 

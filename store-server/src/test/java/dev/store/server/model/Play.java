@@ -83,8 +83,7 @@ final class Play {
             if (!code.retryable() && code != ErrorCode.DEADLINE_EXCEEDED) {
                 throw e;
             }
-            System.out.println(
-                    name(face) + ": seed " + seed + " is inconclusive, because the server timed out: " + e);
+            System.out.println(name(face) + ": seed " + seed + " is inconclusive, because the server timed out: " + e);
         }
     }
 

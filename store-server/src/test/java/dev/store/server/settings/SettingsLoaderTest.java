@@ -195,9 +195,8 @@ class SettingsLoaderTest {
                         "tls.certificate: not set (expected: a PEM file, because tls.mode is accept)",
                         "tls.authorities: not set (expected: a PEM file, because tls.mode is accept)");
         assertThat(problems(new SettingsSources(null, Map.of(), Map.of("tls.certificate", "a.crt"))))
-                .containsExactly(
-                        "tls.mode: not set (expected: accept, prefer or require, because tls.certificate"
-                                + " is set; or an explicit off)");
+                .containsExactly("tls.mode: not set (expected: accept, prefer or require, because tls.certificate"
+                        + " is set; or an explicit off)");
         assertThat(load(Map.of(), Map.of("tls.certificate", "a.crt", "tls.mode", "off"))
                         .tls()
                         .mode())

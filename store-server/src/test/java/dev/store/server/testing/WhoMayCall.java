@@ -41,7 +41,7 @@ public final class WhoMayCall {
         if (expected == null) {
             return method + " has no line in " + TABLE
                     + ": decide who may call it, add the line, and give the method a rule that enforces it"
-                            + " (currently: \"" + method + " " + seen + "\")";
+                    + " (currently: \"" + method + " " + seen + "\")";
         }
         return expected.equals(seen) ? "" : method + ": " + seen + " (expected: " + expected + ")";
     }

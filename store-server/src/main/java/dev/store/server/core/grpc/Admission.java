@@ -65,6 +65,8 @@ public final class Admission implements ServerInterceptor {
             return "node \"" + info.name() + "\" is waiting to be added to a cluster: " + info.joinCommand();
         }
         return "member \"" + info.name() + "\" has no state yet: "
-                + (info.leader() == null ? "no leader is known" : "it is receiving the state from \"" + info.leader() + "\"");
+                + (info.leader() == null
+                        ? "no leader is known"
+                        : "it is receiving the state from \"" + info.leader() + "\"");
     }
 }

@@ -63,7 +63,8 @@ final class CallerStanding {
             request.run();
         } else if (table.mode() == AccessMode.ACCESS_MODE_ENFORCE && !before.isWithin(now)) {
             throw new StoreException(
-                    ErrorCode.NOT_READY, "the caller's permissions have changed (expected: a new stream; open it again)");
+                    ErrorCode.NOT_READY,
+                    "the caller's permissions have changed (expected: a new stream; open it again)");
         }
         seen = now;
     }

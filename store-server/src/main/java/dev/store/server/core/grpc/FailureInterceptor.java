@@ -95,7 +95,8 @@ final class FailureInterceptor implements ServerInterceptor {
                     failure.getCause() instanceof InvalidProtocolBufferException malformed
                             ? new StoreException(
                                     ErrorCode.INVALID_ARGUMENT,
-                                    "request: not a valid protobuf message for this method (" + malformed.getMessage() + ")")
+                                    "request: not a valid protobuf message for this method (" + malformed.getMessage()
+                                            + ")")
                             : failure);
             Metadata trailers = status.getTrailers();
             close(status.getStatus(), trailers == null ? new Metadata() : trailers);

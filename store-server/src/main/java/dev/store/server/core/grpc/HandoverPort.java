@@ -56,8 +56,7 @@ public final class HandoverPort implements AutoCloseable {
                 .bind(new InetSocketAddress(listen.host(), listen.port()))
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new IOException(
-                    "http listen address " + listen + ": cannot listen: " + bound.cause(), bound.cause());
+            throw new IOException("http listen address " + listen + ": cannot listen: " + bound.cause(), bound.cause());
         }
         return new HandoverPort(bound.channel());
     }

@@ -56,7 +56,9 @@ public final class MemoryBudget {
             if (!share.isShort()) {
                 told.remove(share.of());
             } else if (told.add(share.of())) {
-                LOG.warn("{} (at the limit nothing more can be added; delete some, or raise -Xmx on all members)", share);
+                LOG.warn(
+                        "{} (at the limit nothing more can be added; delete some, or raise -Xmx on all members)",
+                        share);
             }
         }
     }

@@ -74,7 +74,8 @@ public abstract class RequestStream<Q, A> extends AnswerStream<A> implements Str
     /** The error that tells the client to reopen the stream on another member. */
     protected StatusRuntimeException stopped() {
         return GrpcErrors.toGrpc(new StoreException(
-                ErrorCode.NOT_READY, "the member is stopping, or has no contact with a leader (expected: a retry on another member)"));
+                ErrorCode.NOT_READY,
+                "the member is stopping, or has no contact with a leader (expected: a retry on another member)"));
     }
 
     /** Whether the stream closes once the client has closed its sending side and all responses are written. */

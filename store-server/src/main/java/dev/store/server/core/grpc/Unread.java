@@ -44,7 +44,7 @@ public final class Unread {
     public static StoreException refusal(String stream, String next) {
         return new StoreException(
                 ErrorCode.OVERLOADED,
-                stream + ": nothing was read for " + WITHIN.toSeconds() + " s (expected: a client that reads its stream; " + next
-                        + ")");
+                stream + ": nothing was read for " + WITHIN.toSeconds()
+                        + " s (expected: a client that reads its stream; " + next + ")");
     }
 }

@@ -25,7 +25,9 @@ record Glance(ReplicaInfo info, boolean stopping, boolean full) {
      */
     List<Check> hasStarted() {
         boolean received = info.appliedIndex() >= 0 || info.leader() == null || info.waitsToJoin();
-        return List.of(Check.passed("storage"), Check.of("state", received, "the state is being received from another member"));
+        return List.of(
+                Check.passed("storage"),
+                Check.of("state", received, "the state is being received from another member"));
     }
 
     /**

@@ -148,8 +148,8 @@ public final class HttpPort {
         } catch (CompletionException e) {
             calls.close();
             throw new IOException(
-                    "http listen address " + listen.getHostString() + ":" + listen.getPort()
-                            + ": cannot listen: " + e.getCause(),
+                    "http listen address " + listen.getHostString() + ":" + listen.getPort() + ": cannot listen: "
+                            + e.getCause(),
                     e);
         }
         return new HttpServer(server, accepting.listener(), calls);

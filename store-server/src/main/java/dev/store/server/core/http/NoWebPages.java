@@ -26,6 +26,7 @@ final class NoWebPages extends SimpleDecoratingHttpService {
         }
         return HttpErrors.answer(
                 Status.Code.PERMISSION_DENIED,
-                "origin: \"" + origin + "\" (expected: no Origin header; web pages may use only the port of http.listen)");
+                "origin: \"" + origin
+                        + "\" (expected: no Origin header; web pages may use only the port of http.listen)");
     }
 }

@@ -86,10 +86,14 @@ final class MemberFigures implements Measured {
         figures.gauge("store_storage_bytes", "Size of the storage on disk.", storage.getDbSizeBytes());
         figures.gauge("store_storage_live_bytes", "Estimated size of the live data.", storage.getLiveBytes());
         figures.gauge("store_storage_keys", "Estimated number of keys.", storage.getEstimatedKeys());
-        figures.gauge("store_storage_free_bytes", "Free space on the disk of the data directory.", storage.getFreeBytes());
-        figures.gauge("store_storage_full", "Whether writes are rejected because the storage is full.", storage.getFull());
         figures.gauge(
-                "store_compacted_revision", "Revision before which the history is compacted.", storage.getCompactRevision());
+                "store_storage_free_bytes", "Free space on the disk of the data directory.", storage.getFreeBytes());
+        figures.gauge(
+                "store_storage_full", "Whether writes are rejected because the storage is full.", storage.getFull());
+        figures.gauge(
+                "store_compacted_revision",
+                "Revision before which the history is compacted.",
+                storage.getCompactRevision());
         figures.gauge(
                 "store_physically_compacted_revision",
                 "Revision up to which compacted history has been deleted from storage.",
@@ -99,28 +103,23 @@ final class MemberFigures implements Measured {
     private static void memory(Figures figures, List<MemoryShare> shares) {
         for (MemoryShare share : shares) {
             figures.gauge(
-                    "store_memory_held_bytes",
-                    "Memory in use, by budget.",
-                    share.getHeldBytes(),
-                    "of",
-                    share.getOf());
+                    "store_memory_held_bytes", "Memory in use, by budget.", share.getHeldBytes(), "of", share.getOf());
             figures.gauge(
-                    "store_memory_max_bytes",
-                    "Limit of each memory budget.",
-                    share.getMaxBytes(),
-                    "of",
-                    share.getOf());
+                    "store_memory_max_bytes", "Limit of each memory budget.", share.getMaxBytes(), "of", share.getOf());
         }
     }
 
     private static void watches(Figures figures, WatchFigures watches) {
         figures.gauge("store_watches", "Number of open watches.", watches.watchers());
-        figures.gauge(
-                "store_watches_behind", "Watches that are catching up from history.", watches.behind());
+        figures.gauge("store_watches_behind", "Watches that are catching up from history.", watches.behind());
         figures.gauge("store_watch_lag_revisions", "Largest lag of any watch, in revisions.", watches.maxLag());
         figures.gauge(
-                "store_watch_buffered_bytes", "Bytes of events that watch clients have not read yet.", watches.bufferedBytes());
+                "store_watch_buffered_bytes",
+                "Bytes of events that watch clients have not read yet.",
+                watches.bufferedBytes());
         figures.counter(
-                "store_watch_fell_behind", "Times that a watch was too slow for live events and fell back to history.", watches.fellBehind());
+                "store_watch_fell_behind",
+                "Times that a watch was too slow for live events and fell back to history.",
+                watches.fellBehind());
     }
 }

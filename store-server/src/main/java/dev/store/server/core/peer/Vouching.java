@@ -108,9 +108,12 @@ public final class Vouching implements ServerInterceptor {
     private static StoreException refused(@Nullable String member) {
         return new StoreException(
                 ErrorCode.UNREACHABLE,
-                "caller: " + (member == null ? "sent no member name" : "member \"" + member + "\" did not confirm that it made this call")
+                "caller: "
+                        + (member == null
+                                ? "sent no member name"
+                                : "member \"" + member + "\" did not confirm that it made this call")
                         + " (expected: a member of this cluster; to admit a member that has moved, run"
-                                + " `store access mode observe`)",
+                        + " `store access mode observe`)",
                 Map.of(Members.UNKNOWN_CALLER, "true"),
                 null);
     }

@@ -39,7 +39,8 @@ final class RoomForRecords {
             if ((allFull || memory.isFull()) && adds(view, namespace, command.getTxn())) {
                 String held = memory.isFull()
                         ? memory.heldBytes() + " bytes (expected: less than " + memory.maxBytes()
-                        : memory.heldBytes() + " bytes, and the overall memory budget is full (see store status; expected: free memory";
+                        : memory.heldBytes()
+                                + " bytes, and the overall memory budget is full (see store status; expected: free memory";
                 return Optional.of(new StoreException(
                         ErrorCode.OVERLOADED,
                         "memory for " + memory.of() + ": " + held + "; delete some, or raise -Xmx on all members)"));

@@ -102,7 +102,8 @@ public final class SnapshotStreams {
                 .thenCompose(current -> {
                     if (!stream.write()) {
                         throw new StoreException(
-                                ErrorCode.CANCELED, "snapshot: the client cancelled the call (expected: a client that waits for it)");
+                                ErrorCode.CANCELED,
+                                "snapshot: the client cancelled the call (expected: a client that waits for it)");
                     }
                     stream.prepare(timer);
                     return replica.writeSnapshot(file).thenAccept(written -> stream.begin(written, current));

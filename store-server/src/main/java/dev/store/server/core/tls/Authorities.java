@@ -25,7 +25,8 @@ record Authorities(List<X509Certificate> certificates, X509ExtendedTrustManager 
         for (X509Certificate authority : certificates) {
             if (authority.getBasicConstraints() < 0) {
                 throw file.wrong(
-                        "contains the certificate of " + Credentials.subject(authority) + ", which is not a CA", "only CA certificates");
+                        "contains the certificate of " + Credentials.subject(authority) + ", which is not a CA",
+                        "only CA certificates");
             }
         }
         return new Authorities(certificates, trust(certificates));

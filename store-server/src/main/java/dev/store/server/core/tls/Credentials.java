@@ -68,8 +68,7 @@ record Credentials(
             throw file.wrong("expired at " + until, "a renewed certificate");
         }
         if (now.isBefore(from)) {
-            throw file.wrong(
-                    "is not valid before " + from + "", "a correct clock, or a certificate that is valid now");
+            throw file.wrong("is not valid before " + from + "", "a correct clock, or a certificate that is valid now");
         }
         List<String> uses;
         try {
@@ -85,7 +84,8 @@ record Credentials(
         List<String> names = MemberNames.in(own);
         if (!names.contains(name)) {
             throw file.wrong(
-                    "has the DNS names " + names, name + " among them, or a tls.member-name that matches this cluster's certificates");
+                    "has the DNS names " + names,
+                    name + " among them, or a tls.member-name that matches this cluster's certificates");
         }
     }
 
@@ -124,7 +124,9 @@ record Credentials(
         if (isRevoked(chain)) {
             return "is revoked";
         }
-        return everyAuthority().anyMatch(each -> each.signed(chain)) ? null : "was not issued by a CA in tls.authorities";
+        return everyAuthority().anyMatch(each -> each.signed(chain))
+                ? null
+                : "was not issued by a CA in tls.authorities";
     }
 
     /** Whether a member's chain is still trusted. The CAs of identity providers do not count. */

@@ -172,7 +172,8 @@ public final class HandedCertificates implements AutoCloseable {
             }
         }
         if (authorities == null) {
-            problems.add(SETTING + ": " + folder + ": has no ca.pem (expected: the CA certificates that proxies trust)");
+            problems.add(
+                    SETTING + ": " + folder + ": has no ca.pem (expected: the CA certificates that proxies trust)");
         }
         return new State(pairs, authorities, List.copyOf(problems));
     }

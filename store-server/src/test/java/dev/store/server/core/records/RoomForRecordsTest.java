@@ -51,7 +51,8 @@ class RoomForRecordsTest {
         room.within(() -> true);
 
         assertThat(room.refusal(command(RecordCommand.by(Caller.job("test")).put(NEW, StringValue.of("x")))))
-                .hasValueSatisfying(refusal -> assertThat(refusal).hasMessageContaining("the overall memory budget is full"));
+                .hasValueSatisfying(
+                        refusal -> assertThat(refusal).hasMessageContaining("the overall memory budget is full"));
         assertThat(room.refusal(command(RecordCommand.by(Caller.job("test")).put(KNOWN, StringValue.of("x")))))
                 .isEmpty();
     }

@@ -250,6 +250,7 @@ class CredentialsTest {
         assertThat(read().disbelief(List.of(old.getCertificate()))).isNull();
         assertThat(read().disbelief(List.of(old.getCertificate(), authority.ca().getCertificate())))
                 .isNull();
-        assertThat(read().disbelief(List.of(stranger.getCertificate()))).contains("not issued by a CA in tls.authorities");
+        assertThat(read().disbelief(List.of(stranger.getCertificate())))
+                .contains("not issued by a CA in tls.authorities");
     }
 }
