@@ -2,7 +2,7 @@ package dev.store.api;
 
 import java.time.Duration;
 
-/** Every limit of the public interface, in one place; docs/reference/limits.md says the same to people. */
+/** The limits of the public API. They are documented in docs/reference/limits.md. */
 public final class Limits {
     /** Longest key, in bytes. */
     public static final int KEY_BYTES = 4 * 1024;
@@ -28,25 +28,25 @@ public final class Limits {
     /** Most bytes of one page of a range. */
     public static final int PAGE_BYTES = 4 * 1024 * 1024;
 
-    /** Bytes of a page where the caller names none. */
+    /** Page size in bytes if the request specifies none. */
     public static final int DEFAULT_PAGE_BYTES = 1024 * 1024;
 
-    /** Most entries that a range sorted by something else than the key may match. */
+    /** Most entries that a range may match if it is not sorted by key. */
     public static final int SORTED_ENTRIES = 100_000;
 
-    /** Most bytes of previous entries, or of range results, in the answer to one write. */
+    /** Most bytes of previous entries, or of range results, in the response to one write. */
     public static final int RESULT_BYTES = 4 * 1024 * 1024;
 
     /** Most keys that one write changes. */
     public static final int WRITE_KEYS = 500_000;
 
     /**
-     * Most bytes that one write changes, as members count them while they apply it: for each key its length and 64, and three
-     * times the length of a value that is put.
+     * Most bytes that one write changes. Each key counts as its length plus 64, and each value that is put counts as
+     * three times its length.
      */
     public static final int WRITE_BYTES = 128 * 1024 * 1024;
 
-    /** Largest answer kept for a repeated operation, in bytes. */
+    /** Largest response that is kept to deduplicate a retry, in bytes. */
     public static final int KEPT_ANSWER_BYTES = 64 * 1024;
 
     /** Shortest time to live of a lease. */
@@ -76,13 +76,13 @@ public final class Limits {
     /** Longest interval of progress notifications. */
     public static final Duration PROGRESS_INTERVAL_MAX = Duration.ofHours(1);
 
-    /** Longest life of a streamed range. */
+    /** Longest lifetime of a streamed range. */
     public static final Duration STREAM_LIFE = Duration.ofMinutes(5);
 
-    /** How long the answer to an operation is kept after the client's last one. */
+    /** How long the responses to a client's writes are kept for deduplication after its last write. */
     public static final Duration OPERATION_MEMORY = Duration.ofMinutes(10);
 
-    /** Most answers kept for one client: how many operations it may have under way. */
+    /** Most responses kept for one client, and therefore the most writes that it may have in flight. */
     public static final int OPERATIONS_PER_CLIENT = 4_096;
 
     /** Longest name of a service, port, zone, region or metadata entry, and longest version, in characters. */
@@ -124,13 +124,13 @@ public final class Limits {
     /** Longest time after which a critical instance is removed. */
     public static final Duration DEREGISTER_AFTER_MAX = Duration.ofDays(30);
 
-    /** Most bytes of the output of a check; more is cut. */
+    /** Most bytes of the output of a check; longer output is truncated. */
     public static final int CHECK_OUTPUT_BYTES = 4 * 1024;
 
     /** Most instances of one service. */
     public static final int SERVICE_INSTANCES = 10_000;
 
-    /** Most bytes of the answer to one question for the instances of a service; more come by pages. */
+    /** Most bytes of one {@code Resolve} response; larger results must be read in pages. */
     public static final int RESOLVE_BYTES = 16 * 1024 * 1024 - 64 * 1024;
 
     /** Most instances in one heartbeat message. */
@@ -139,7 +139,7 @@ public final class Limits {
     /** Most watches of services on one member. */
     public static final int SERVICE_WATCHES = 100_000;
 
-    /** Most resources of one kind that a client of xDS follows on a stream. */
+    /** Most resources of one type that an xDS client subscribes to on a stream. */
     public static final int XDS_RESOURCES = 10_000;
     /** Longest group or name of a configuration entry, in characters. */
     public static final int CONFIG_NAME_CHARACTERS = 128;
@@ -159,13 +159,13 @@ public final class Limits {
     /** Longest value of a label, in characters. */
     public static final int CONFIG_LABEL_VALUE_CHARACTERS = 255;
 
-    /** Longest description, comment, search pattern or failure of a receipt, in characters. */
+    /** Longest description, comment, search pattern or rollout error message, in characters. */
     public static final int CONFIG_TEXT_CHARACTERS = 1_024;
 
     /** Most versions of an entry that can be kept. */
     public static final int CONFIG_VERSIONS_MAX = 10_000;
 
-    /** Versions of an entry that are kept unless told otherwise. */
+    /** Number of versions of an entry that are retained by default. */
     public static final int CONFIG_VERSIONS_DEFAULT = 100;
 
     /** Longest schema, in bytes. */
@@ -177,10 +177,10 @@ public final class Limits {
     /** Deepest nesting of structured content. */
     public static final int CONFIG_CONTENT_DEPTH = 200;
 
-    /** Most values in structured content, with what aliases stand for. */
+    /** Most values in structured content, after YAML aliases are expanded. */
     public static final int CONFIG_CONTENT_VALUES = 200_000;
 
-    /** Longest structured content as JSON, in bytes, with what aliases stand for. */
+    /** Largest size of structured content as JSON, in bytes, after YAML aliases are expanded. */
     public static final int CONFIG_TREE_BYTES = 4 * CONFIG_CONTENT_BYTES;
 
     /** Deepest nesting of placeholders. */
@@ -198,21 +198,21 @@ public final class Limits {
     /** Most known versions with which a subscription begins. */
     public static final int CONFIG_SUBSCRIPTION_KNOWN = 10_000;
 
-    /** Most changes that wait for a subscriber before it is given the present state instead. */
+    /** Most changes queued for a subscriber. Beyond that, the subscriber skips to the current state. */
     public static final int CONFIG_SUBSCRIBER_QUEUE = 1_024;
 
     /** Most subscriptions on one member. */
     public static final int CONFIG_SUBSCRIPTIONS_PER_MEMBER = 50_000;
 
-    /** Most instance ids in a rule of a gray release. */
+    /** Most instance ids in a canary rule. */
     public static final int CONFIG_RULE_INSTANCES = 1_000;
 
-    /** Most address ranges in a rule of a gray release. */
+    /** Most address ranges in a canary rule. */
     public static final int CONFIG_RULE_RANGES = 100;
     /** Longest name of a lock, election, barrier or latch, and of an owner, in characters. */
     public static final int LOCK_NAME_CHARACTERS = 128;
 
-    /** Longest value of a lock, which an election shows as its leader's, in bytes. */
+    /** Longest value that a lock holder or an elected leader publishes, in bytes. */
     public static final int LOCK_VALUE_BYTES = 4 * 1024;
 
     /** Most permits of a semaphore. */
@@ -227,7 +227,7 @@ public final class Limits {
     /** Longest wait for a lock, barrier or latch in one call. */
     public static final Duration LOCK_WAIT_MAX = Duration.ofDays(1);
 
-    /** Most locks that one put, deletion or transaction may demand. */
+    /** Most locks that one put, deletion or transaction may require. */
     public static final int LOCK_GUARDS = 16;
 
     /** Most parties of a barrier. */
@@ -254,10 +254,10 @@ public final class Limits {
     /** Most conditions of all matches of a traffic policy. */
     public static final int TRAFFIC_CONDITIONS = 4_096;
 
-    /** Headers that a route sets and adds, in requests or in responses. */
+    /** Most headers that a route sets and adds, in requests or in responses. */
     public static final int TRAFFIC_HEADERS = 100;
 
-    /** Bytes of the id and labels by which gray releases of traffic policies choose a caller. */
+    /** Most bytes of the id and labels by which canary releases of traffic policies select a caller. */
     public static final int TRAFFIC_CALLER_BYTES = 1_024;
 
     /** Most bytes of a traffic policy's routes once they are repeated for each of its matches and hosts, as proxies need them. */
@@ -305,7 +305,7 @@ public final class Limits {
     /** Most users of a cluster. */
     public static final int USERS = 10_000;
 
-    /** Most roles of a cluster, beside those that are built in. */
+    /** Most roles of a cluster, not counting the built-in ones. */
     public static final int ROLES = 1_000;
 
     /** Most roles of a user or token. */
@@ -317,7 +317,7 @@ public final class Limits {
     /** Most bytes of a role, encoded. */
     public static final int ROLE_BYTES = 32 * 1024;
 
-    /** Most tokens of services of a cluster. */
+    /** Most service tokens of a cluster. */
     public static final int TOKENS = 10_000;
 
     /** Most live logins of a user from one interface and IP address. */
@@ -326,13 +326,13 @@ public final class Limits {
     /** Most live logins of a user from all addresses, while the cluster has fewer than half of {@link #LOGINS}. */
     public static final int LOGINS_PER_FLEET = 10_000;
 
-    /** Most logins of a cluster that live at the same time. */
+    /** Most live logins of a cluster. */
     public static final int LOGINS = 100_000;
 
-    /** Shortest life of a login. */
+    /** Shortest lifetime of a login token. */
     public static final Duration LOGIN_TTL_MIN = Duration.ofMinutes(1);
 
-    /** Longest life of a login. */
+    /** Longest lifetime of a login token. */
     public static final Duration LOGIN_TTL_MAX = Duration.ofDays(30);
 
     /** Shortest password, in bytes. */

@@ -4,12 +4,12 @@ import dev.store.api.text.HostPort;
 import dev.store.api.text.HostPorts;
 import java.util.List;
 
-/** Reads lists of {@code host:port}. */
+/** Parses comma-separated lists of {@code host:port} endpoints. */
 final class Addresses {
-    /** More would be a mistake: a group has a handful of members. */
+    /** Maximum number of endpoints. A longer list is a mistake, because a cluster has only a few members. */
     static final int MOST = HostPorts.MOST;
 
-    /** Port of a member where an address names none. */
+    /** The port of an address that specifies none. */
     private static final int DEFAULT_PORT = 7400;
 
     private Addresses() {}

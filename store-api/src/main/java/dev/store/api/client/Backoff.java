@@ -5,32 +5,32 @@ import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * How long to pause after failures in a row: twice as long after each, up to a bound, and by chance between half of that
- * and all of it, so that clients that failed together do not come back together.
+ * Exponential backoff with jitter. The upper bound doubles with each consecutive failure, up to a maximum. The delay is
+ * random, between half the bound and the bound, so that clients that failed together do not retry together.
  *
- * @param firstNanos bound of the first pause
- * @param longestNanos bound of all pauses
+ * @param firstNanos upper bound of the first delay
+ * @param longestNanos upper bound of all delays
  */
 @Internal
 public record Backoff(long firstNanos, long longestNanos) {
     private static final int MOST_DOUBLINGS = 10;
 
-    /** A pause between these bounds. */
+    /** Creates a backoff with the given first and maximum upper bounds. */
     public static Backoff of(Duration first, Duration longest) {
         return new Backoff(first.toNanos(), longest.toNanos());
     }
 
     /**
-     * The next pause, in ns.
+     * Returns the next delay, in ns.
      *
-     * @param failures failures before the last one; less than 0 counts as 0
+     * @param failures number of failures before the latest one; a negative number counts as 0
      */
     public long pauseNanos(int failures) {
         long bound = Math.min(longestNanos, firstNanos << Math.min(MOST_DOUBLINGS, Math.max(0, failures)));
         return bound / 2 + ThreadLocalRandom.current().nextLong(bound / 2 + 1);
     }
 
-    /** The next pause; see {@link #pauseNanos}. */
+    /** Returns the next delay; see {@link #pauseNanos}. */
     public Duration pause(int failures) {
         return Duration.ofNanos(pauseNanos(failures));
     }

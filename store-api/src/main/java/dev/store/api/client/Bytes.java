@@ -10,7 +10,7 @@ import java.util.Objects;
  * <p>Ordered as Store orders keys, by unsigned bytes.
  */
 public final class Bytes implements Comparable<Bytes> {
-    /** No bytes. */
+    /** The empty byte string. */
     public static final Bytes EMPTY = new Bytes(ByteString.EMPTY);
 
     private final ByteString bytes;
@@ -19,7 +19,7 @@ public final class Bytes implements Comparable<Bytes> {
         this.bytes = bytes;
     }
 
-    /** The UTF-8 bytes of a text. */
+    /** The UTF-8 encoding of a string. */
     public static Bytes of(String text) {
         return new Bytes(ByteString.copyFromUtf8(Objects.requireNonNull(text, "text")));
     }
@@ -34,7 +34,7 @@ public final class Bytes implements Comparable<Bytes> {
         return new Bytes(Objects.requireNonNull(bytes, "bytes"));
     }
 
-    /** The bytes as text; what is not valid UTF-8 becomes U+FFFD. */
+    /** Decodes the bytes as UTF-8. Invalid sequences become U+FFFD. */
     public String utf8() {
         return bytes.toStringUtf8();
     }
@@ -79,7 +79,10 @@ public final class Bytes implements Comparable<Bytes> {
         return bytes.hashCode();
     }
 
-    /** The text if the bytes are printable UTF-8, else {@code 0x} and hexadecimal digits; long ones are cut. */
+    /**
+     * Returns the text if the bytes are printable UTF-8, otherwise {@code 0x} and hex digits. Long values are
+     * truncated.
+     */
     @Override
     public String toString() {
         ByteString shown = bytes.size() <= 256 ? bytes : bytes.substring(0, 256);

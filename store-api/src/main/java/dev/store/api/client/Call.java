@@ -18,21 +18,22 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call with one answer: attempts, one after the other, on one member after the other, until one gives an answer, or
- * an error that must not be followed by another attempt, or the time is over.
+ * A unary call with retries and failover. It tries one member after another until an attempt succeeds, an error must
+ * not be retried, or the timeout expires.
  *
- * <p>It is the future that the caller gets, so canceling it ends the attempt under way. The classes on the way of a first
- * call are few on purpose and use no lambdas: the command line pays for each of them.
+ * <p>This object is also the future that the caller gets, so cancelling it cancels the attempt in flight. The code path
+ * of a first call deliberately uses few classes and no lambdas, because loading each one adds to the start-up time of a
+ * short-lived process.
  *
- * @param <Q> request
- * @param <R> response
- * @param <T> what the caller gets
+ * @param <Q> the request type
+ * @param <R> the response type
+ * @param <T> the result type that the caller gets
  */
 abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.Waiter, Runnable {
     private static final long SHORTEST_ATTEMPT_NANOS = 500_000_000L;
     /**
-     * Less time than this is left unused: an attempt cut by the end of the call would make an uncertain outcome of the
-     * definite one that is known already.
+     * No attempt is started with less time than this left. It would probably hit the deadline, and so turn a definite
+     * failure into an unknown outcome.
      */
     private static final long LEAST_ATTEMPT_NANOS = 20_000_000L;
 
@@ -43,7 +44,7 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
     private final Retry retry;
     private final @Nullable Endpoint pinned;
     private final @Nullable Metadata trace;
-    // Attempts follow one another, each started by the end of the one before, so these need no lock.
+    // Each attempt is started by the completion of the previous one, so these fields need no lock.
     private long deadlineNanos;
     private boolean prolonged;
     private @Nullable OperationId operation;
@@ -65,7 +66,7 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
         this.method = method;
         this.retry = retry;
         this.pinned = pinned;
-        // Here, in the caller's thread: attempts may be made in others.
+        // Capture the trace context on the caller's thread, because attempts may run on other threads.
         TraceContext context = scope.connection.trace();
         this.trace = context == null ? null : context.now();
         this.deadlineNanos = System.nanoTime() + scope.settings.timeoutNanos();
@@ -74,7 +75,7 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
     /** The message to send. */
     abstract Q request(@Nullable OperationId operation);
 
-    /** What the caller gets for the message that came back. */
+    /** Converts the response to the caller's result. */
     abstract T answer(R response);
 
     /** The header of a response, if the {@link WriteRouter} is to learn from this call. */
@@ -99,7 +100,7 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
         return this;
     }
 
-    /** How mutations of a scope are retried. */
+    /** The retry policy for writes in a scope. */
     static Retry mutation(Scope scope) {
         return scope.settings.exactlyOnce() ? Retry.EXACTLY_ONCE : Retry.ONCE;
     }
@@ -115,7 +116,7 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
         fail(closed());
     }
 
-    /** A mutation that waits for its number must not wait longer than the call may take. */
+    /** Applies the call's timeout to a write that is still waiting for a sequence number. */
     private void giveUpWaitingInTime() {
         scope.connection.timer().after(deadlineNanos - System.nanoTime(), () -> {
             if (scope.connection.operations().withdraw(this)) {
@@ -127,14 +128,14 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
     private static StoreException overloaded(String what) {
         return new StoreException(
                 ErrorCode.OVERLOADED,
-                what + " (expected: a free number; too many mutations of this client are under way)");
+                what + " (expected: a free sequence number; this client has too many writes in flight)");
     }
 
     private static StoreException closed() {
         return new StoreException(ErrorCode.CANCELED, "client: closed (expected: open)");
     }
 
-    /** Runs the next attempt, after a pause. */
+    /** Runs the next attempt, after a backoff delay. */
     @Override
     public final void run() {
         attempt();
@@ -166,7 +167,7 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
             if (!isCancelled()) {
                 throw e;
             }
-            end(); // Canceled by the caller between these.
+            end(); // The caller cancelled between these steps.
         }
         if (isCancelled()) {
             call.cancel("canceled by the caller", null);
@@ -188,7 +189,7 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
         return headers;
     }
 
-    /** Less than all the time, if there is another member to ask: the one asked may hang. */
+    /** The timeout of one attempt. It leaves time to try other members, in case this one hangs. */
     private long attemptNanos(long remaining) {
         int members = Math.min(3, scope.connection.endpoints().size());
         if (pinned != null || members == 1 || !retry.splitsTime()) {
@@ -237,12 +238,14 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
         fail(maybeApplied && !answersTheOperation(code) ? unknown(error) : afterAttempts(error));
     }
 
-    /** The first call of a process must not fail because that is slow to start. */
+    /** Whether to extend the deadline once, so that the first call of a slowly starting process does not fail. */
     private boolean mayBeProlonged(ErrorCode code, Endpoint endpoint) {
         return code == ErrorCode.UNREACHABLE && !prolonged && !scope.connection.failFast() && endpoint.needsMoreTime();
     }
 
-    /** None for the first try of each other member that is not known to be in trouble; then longer and longer. */
+    /**
+     * The delay before the next attempt: none for the first try of each other healthy member, then exponential backoff.
+     */
     private long pauseNanos(ErrorCode code, Endpoint failed) {
         int members = scope.connection.endpoints().size();
         boolean other = next != failed && next != null && !next.avoided(System.nanoTime());
@@ -252,18 +255,18 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
         return BACKOFF.pauseNanos(attempts - members);
     }
 
-    /** How long the member wants the next attempt to wait, if it says so. */
+    /** The delay that the member requested in {@code retry_after_ms}, or 0. */
     private static long wishedPauseNanos(StoreException error) {
         String millis = error.details().get("retry_after_ms");
         return millis != null && millis.matches("\\d{1,9}") ? Long.parseLong(millis) * 1_000_000L : 0;
     }
 
     /**
-     * Whether the error is the members' answer to this operation, and so also tells what became of its earlier attempts.
-     * The others only say that this attempt did nothing.
+     * Whether the error is the cluster's result for the operation, and so also covers its earlier attempts. Any other
+     * error says only that this attempt had no effect.
      */
     private static boolean answersTheOperation(ErrorCode code) {
-        // All are named, so that a new one cannot be forgotten.
+        // No default branch, so that a new error code is a compile error here.
         return switch (code) {
             case INVALID_ARGUMENT,
                     DUPLICATE_KEY,
@@ -341,7 +344,7 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
                 error.getCause());
     }
 
-    /** That the time was over says nothing of why no attempt succeeded; what a member said before does. */
+    /** A timeout does not explain why all attempts failed, so this adds the last error that a member returned. */
     private String whatWasBefore(StoreException last) {
         StoreException before = told;
         return before == null || before == last ? "" : "; before: " + before.code() + ": " + before.getMessage();
@@ -380,7 +383,7 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
         return canceled;
     }
 
-    /** What one attempt is answered. */
+    /** Receives the response of one attempt. */
     private final class Attempt extends ClientCall.Listener<R> {
         private final ClientCall<Q, R> call;
         private final Endpoint endpoint;
@@ -406,11 +409,11 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
                 return;
             }
             StoreException error = status.isOk()
-                    ? new StoreException(ErrorCode.INTERNAL, "answer: none (expected: one message)")
+                    ? new StoreException(ErrorCode.INTERNAL, "response: none (expected: one message)")
                     : Failures.of(
                             status, trailers, call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), endpoint);
             if (!isCancelled()) {
-                // Who canceled does not say that anything is wrong with the member.
+                // Only here: a cancellation by the caller says nothing about the member's health.
                 endpoint.failed(error.code(), channel);
             }
             failed(error, endpoint);

@@ -32,76 +32,80 @@ public final class Calls {
         this.scope = scope;
     }
 
-    /** The namespace of the client; empty means {@code default}. */
+    /** The client's namespace; empty means {@code default}. */
     public String namespace() {
         return scope.namespace();
     }
 
-    /** Who calls services by this client, see {@link StoreClientBuilder#caller}. */
+    /** The identity of this client as a caller of services; see {@link StoreClientBuilder#caller}. */
     public ConfigInstance caller() {
         return scope.connection.caller();
     }
 
-    /** The same calls with another timeout: more than 0, at most 5 minutes. */
+    /** Returns a view with another timeout: more than 0, at most 5 minutes. */
     public Calls timeout(Duration timeout) {
         return new Calls(scope.with(scope.settings.withTimeout(timeout)));
     }
 
-    /** How fresh the client wants its reads. */
+    /** The read consistency options of the client. */
     public ReadOptions freshness() {
         return scope.read(0);
     }
 
-    /** Where listeners may be called that block. */
+    /** The executor for listeners, which may block. */
     public Executor workers() {
         return scope.connection.workers();
     }
 
-    /** Completes futures of calls that take longer than a timeout, where the caller wants them completed. */
+    /**
+     * The executor that completes the futures of long-running calls. It uses the application's executor, if one is set.
+     */
     public Executor completions() {
         return completion -> scope.connection.complete(completion, scope.settings.timeoutNanos());
     }
 
-    /** Whether the client was closed; whatever waits in {@link #after} is then run at once. */
+    /** Whether the client is closed. Actions scheduled with {@link #after} then run immediately. */
     public boolean closed() {
         return scope.connection.closed();
     }
 
     /**
-     * Runs something later, or at once when the client is closed; must not block.
+     * Schedules an action, which must not block. If the client is closed, the action runs immediately.
      *
-     * @return cancels it
+     * @return a handle that cancels the action
      */
     public Runnable after(Duration delay, Runnable action) {
         return scope.connection.timer().after(delay.toNanos(), action)::cancel;
     }
 
     /**
-     * What all calls of one client in one namespace share; made when it is asked for first.
+     * Returns an object that is shared within one client and namespace, and creates it on first use.
      *
-     * @param type tells it from others
+     * @param type the key under which the object is stored
      */
     public <T> T shared(Class<T> type, Function<Calls, T> make) {
         return type.cast(scope.connection.part(type.getName() + " " + scope.namespace(), () -> make.apply(this)));
     }
 
-    /** The highest revision that any answer or stream has shown to this client; 0 before the first. */
+    /** The highest revision that this client has seen in any response or stream; 0 before the first. */
     public long seen() {
         return scope.session.floor();
     }
 
-    /** Takes note of a revision that a stream has shown, so that later reads do not go back behind it. */
+    /** Records a revision seen on a stream, so that later reads are monotonic. */
     public void saw(long revision) {
         scope.session.saw(revision);
     }
 
-    /** A read, or another call that may be repeated whatever became of earlier attempts. */
+    /** Sends a read or another idempotent call, which is retried regardless of the outcome of earlier attempts. */
     public <Q, R> CompletableFuture<R> repeatable(
             MethodDescriptor<Q, R> method, Q request, Function<R, ResponseHeader> header) {
         return call(method, Retry.READ, operation -> request, header);
     }
 
-    /** A mutation: numbered, so that it takes effect once however often it is sent; null where the client numbers none. */
+    /**
+     * Sends a write with an operation id, so that retries apply it only once. The id is null if exactly-once is off.
+     */
     public <Q, R> CompletableFuture<R> mutation(
             MethodDescriptor<Q, R> method,
             Function<@Nullable OperationId, Q> request,
@@ -109,7 +113,10 @@ public final class Calls {
         return call(method, Call.mutation(scope), request, header);
     }
 
-    /** A mutation that members do not number: sent again only after a failure that proves that nothing was changed. */
+    /**
+     * Sends a write without an operation id. It is retried only after an error that guarantees that nothing was
+     * changed.
+     */
     public <Q, R> CompletableFuture<R> once(
             MethodDescriptor<Q, R> method, Q request, Function<R, ResponseHeader> header) {
         return call(method, Retry.ONCE, operation -> request, header);
@@ -139,38 +146,38 @@ public final class Calls {
         }.start();
     }
 
-    /** What comes back on a stream; called on a network thread, one call at a time. */
+    /** Receives the messages of a stream. It is called on a network thread, one call at a time. */
     public interface StreamListener<R> {
-        /** A message; the next one comes only after this returned. */
+        /** Receives a message. The next one is delivered only after this method returns. */
         void onMessage(R message);
 
         /**
-         * The stream has ended, and nothing more comes. Whoever wants more opens another stream, which goes to another
-         * member if this one is in trouble.
+         * Called last, when the stream has closed. To continue, open a new stream; it goes to another member if this
+         * one has failed.
          *
-         * @param error why; null if the member ended it in order
+         * @param error the reason; null if the member closed the stream normally
          */
         void onEnd(@Nullable StoreException error);
     }
 
-    /** A call that is open in both directions. */
+    /** A bidirectional streaming call. */
     public interface Stream<Q> {
-        /** Sends a message; does nothing after the end. */
+        /** Sends a message; does nothing if the stream is closed. */
         void send(Q message);
 
-        /** Says that nothing more is sent. */
+        /** Signals that no more messages will be sent. */
         void halfClose();
 
-        /** Ends the call; the listener is still told of the end. */
+        /** Cancels the call. The listener still gets {@link StreamListener#onEnd}. */
         void cancel();
 
-        /** Ends the call because the member does not answer: others are asked before it for a while. */
+        /** Cancels the call because the member is unresponsive. The client prefers other members for a while. */
         default void leave() {
             cancel();
         }
     }
 
-    /** Opens a stream on the member that looks best. It has no deadline. */
+    /** Opens a stream to the preferred member. The stream has no deadline. */
     public <Q, R> Stream<Q> stream(MethodDescriptor<Q, R> method, StreamListener<R> listener) {
         Endpoint endpoint = scope.connection.endpoints().pick(null);
         OpenStream<Q, R> stream = new OpenStream<>(endpoint, method, listener);
@@ -221,10 +228,10 @@ public final class Calls {
 
         @Override
         public void leave() {
-            // At once: whoever leaves a member asks for another one next.
+            // Mark the failure now, because the caller picks another member next.
             endpoint.failed(ErrorCode.DEADLINE_EXCEEDED, channel);
             canceled = true;
-            end("not answered");
+            end("no response");
         }
 
         private void end(String why) {

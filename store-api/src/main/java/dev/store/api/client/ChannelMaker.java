@@ -8,9 +8,9 @@ import io.grpc.ManagedChannelBuilder;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Makes channels with whichever gRPC transport is on the class path (Netty by default, OkHttp in the command line). */
+/** Creates gRPC channels with the transport that is on the class path: Netty by default, or OkHttp. */
 final class ChannelMaker {
-    /** A page or a fragment is at most a few MiB; this is the bound for what a member may send at once. */
+    /** The largest message that a member may send. A page or a fragment has at most a few MiB. */
     static final int MAX_ANSWER_BYTES = 16 * 1024 * 1024;
 
     private final ChannelCredentials credentials;
@@ -28,8 +28,10 @@ final class ChannelMaker {
     }
 
     /**
-     * @param serverName that the certificates of members must have; null for the host that is dialed
-     * @param proving adds to each call who makes it; null for nobody
+     * Creates the factory.
+     *
+     * @param serverName the name to expect in the members' certificates; null for the host that is dialed
+     * @param proving adds credentials to each call; null for anonymous calls
      */
     ChannelMaker(
             ChannelCredentials credentials,
@@ -49,21 +51,19 @@ final class ChannelMaker {
     }
 
     ManagedChannel make(String address) {
-        // In a URI brackets stand for themselves only around a host, and this one is a path: RFC 3986, 3.2.2.
+        // In a URI, brackets are allowed only around a host, and here the address is a path (RFC 3986, 3.2.2).
         String target = "dns:///" + address.replace("[", "%5B").replace("]", "%5D");
         ManagedChannelBuilder<?> builder = Grpc.newChannelBuilder(target, credentials)
-                // Retries are this client's own business: only it knows which are safe.
+                // This client does its own retries, because only it knows which ones are safe.
                 .disableRetry()
                 .disableServiceConfigLookUp()
                 .maxInboundMessageSize(MAX_ANSWER_BYTES)
                 .keepAliveTime(pingSeconds, TimeUnit.SECONDS)
                 .keepAliveTimeout(10, TimeUnit.SECONDS);
         if (!builder.getClass().getName().startsWith("io.grpc.okhttp.")) {
-            // Callbacks run on the transport's thread: a hand-off costs more than everything they do. OkHttp's calls
-            // them
-            // while it holds a lock that each new call and message needs, so whoever makes one under a lock that a
-            // callback
-            // waits for would wait for ever.
+            // Run callbacks on the transport's thread, because a hand-off costs more than they do. Not with OkHttp: it
+            // runs callbacks while holding a lock that every new call and message needs. Starting a call while holding
+            // a lock that a callback waits for would then deadlock.
             builder.directExecutor();
         }
         if (serverName != null) {

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of the cluster, and how membership and leadership change. A change whose outcome is not known is not sent
- * again: look at {@link #members()} first.
+ * Lists the members of the cluster, changes membership and transfers leadership. A change with an unknown outcome is
+ * not retried; check {@link #members()} before you repeat it.
  */
 public final class ClusterClient {
     private final Scope scope;
@@ -28,12 +28,14 @@ public final class ClusterClient {
         this.scope = scope;
     }
 
-    /** Calls may take this long, with all their attempts: more than 0, at most 5 minutes. 5 s if not set. */
+    /**
+     * Returns a view with this timeout per call, including retries: more than 0, at most 5 minutes. The default is 5 s.
+     */
     public ClusterClient timeout(Duration timeout) {
         return new ClusterClient(scope.with(scope.settings.withTimeout(timeout)));
     }
 
-    /** The members with their state, asked of each of them within 2 s. */
+    /** Lists the members with their state. Each member has 2 s to report its state. */
     public CompletableFuture<MemberList> members() {
         return new Call<MembersRequest, MembersResponse, MemberList>(
                 scope, ClusterGrpc.getMembersMethod(), Retry.READ) {
@@ -66,7 +68,7 @@ public final class ClusterClient {
                         .build());
     }
 
-    /** Makes a learner a voter. */
+    /** Promotes a learner to a voter. */
     public CompletableFuture<MemberList> promote(String name) {
         return change(
                 ClusterGrpc.getPromoteMethod(),
@@ -80,7 +82,7 @@ public final class ClusterClient {
                 RemoveRequest.newBuilder().setName(name).build());
     }
 
-    /** Hands leadership to the voter with this name; an empty name lets the leader choose. */
+    /** Transfers leadership to the voter with this name. An empty name lets the leader choose. */
     public CompletableFuture<LeadershipTransfer> transferLeadership(String name) {
         return new Call<TransferLeadershipRequest, TransferLeadershipResponse, LeadershipTransfer>(
                 scope, ClusterGrpc.getTransferLeadershipMethod(), Retry.ONCE) {
@@ -96,7 +98,7 @@ public final class ClusterClient {
         }.start();
     }
 
-    /** Asks for the members and makes their client endpoints those that this client uses from now on. */
+    /** Fetches the member list, and replaces this client's endpoints with the members' client endpoints. */
     public CompletableFuture<List<String>> refreshEndpoints() {
         return members().thenApply(list -> {
             List<String> addresses = new ArrayList<>();

@@ -1,8 +1,8 @@
 package dev.store.api.client;
 
 /**
- * The first moments of a process, until it has reached a member for the first time: it loads what it needs to connect, and on a
- * busy machine that takes longer than a call may.
+ * Tracks the start-up phase of the process, until it first reaches a member. During this phase the JVM loads the
+ * classes needed to connect, which on a busy machine takes longer than a call's timeout.
  */
 final class ColdStart {
     static final ColdStart OF_PROCESS = new ColdStart();

@@ -1,4 +1,4 @@
 package dev.store.api.client;
 
-/** The answer to a compaction. */
+/** The response to a compaction. */
 public record CompactAnswer(Header header) implements Versioned {}

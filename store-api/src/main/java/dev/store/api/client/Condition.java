@@ -4,10 +4,11 @@ import dev.store.api.v1.Compare;
 import java.util.Objects;
 
 /**
- * A condition of a {@link Transaction} on one key, or on every existing key of a range. Immutable.
+ * A compare of a {@link Transaction}, on one key or on every existing key of a range. Immutable.
  *
- * <p>A key that does not exist has version, revisions and lease 0, and no value: a condition on its value never holds,
- * also with {@link Relation#NOT_EQUAL}. If no key of a range exists, the condition is judged on one missing key.
+ * <p>A key that does not exist has version, revisions and lease 0, and no value. A condition on its value is always
+ * false, even with {@link Relation#NOT_EQUAL}. If no key of a range exists, the condition is evaluated as for one
+ * missing key.
  */
 public final class Condition {
     private final Compare compare;
@@ -36,7 +37,7 @@ public final class Condition {
         return new Condition(on(keys, Relation.EQUAL).setExists(false).build());
     }
 
-    /** The key is still as it was read: nobody put or deleted it since. */
+    /** The key has not been put or deleted since the entry was read. Use this for compare-and-swap. */
     public static Condition unchanged(Entry entry) {
         return modRevision(Keys.of(entry.key()), Relation.EQUAL, entry.modRevision());
     }

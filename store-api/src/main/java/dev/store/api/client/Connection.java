@@ -9,7 +9,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** What all views of one client share. Its parts are made when first used: a one-shot command needs few of them. */
+/**
+ * The state that all views of one client share. Its components are created lazily, because a short-lived process needs
+ * few of them.
+ */
 final class Connection {
     private static final long LEAST_PATIENCE_NANOS = 10_000_000L;
 
@@ -33,10 +36,10 @@ final class Connection {
     }
 
     /**
-     * Makes it; nothing is dialed yet.
+     * Creates the shared state without connecting.
      *
-     * @param trace tells of which trace calls are a part; null for none
-     * @param caller who calls services; null if that was not said
+     * @param trace supplies the trace context of calls; null for none
+     * @param caller the identity of this client as a caller of services; null if not configured
      */
     Connection(
             Endpoints endpoints,
@@ -70,7 +73,7 @@ final class Connection {
         return failFast;
     }
 
-    /** Where the futures of calls are completed; null means on the transport's thread. */
+    /** The executor that completes the futures of calls; null means the transport's thread. */
     @Nullable
     Executor callbacks() {
         return callbacks;
@@ -103,7 +106,7 @@ final class Connection {
         return other != null ? other : fresh;
     }
 
-    /** What the parts that are built on the client share; made once. */
+    /** Returns a shared component of a higher-level client, and creates it on first use. */
     Object part(String name, java.util.function.Supplier<?> make) {
         return parts.computeIfAbsent(name, key -> make.get());
     }
@@ -126,8 +129,8 @@ final class Connection {
     }
 
     /**
-     * Where listeners are called, which may block: daemon threads that end when idle. Not the caller's executor, for a listener
-     * that waits for a call would keep it from completing that call.
+     * The executor for listeners, which may block: daemon threads that exit when idle. It is not the application's
+     * executor, because a listener that waits for a call could keep that executor from completing the call.
      */
     synchronized Executor workers() {
         Executor made = workers;
@@ -139,8 +142,8 @@ final class Connection {
     }
 
     /**
-     * Completes a future on the caller's executor, if there is one. If that refuses, or has not come to it in time, for it may be
-     * busy with what waits for this very future, a thread of the client's does it.
+     * Completes a future on the application's executor, if there is one. A client thread takes over if that executor
+     * rejects the task or does not run it in time, because its threads may be blocked on this very future.
      */
     void complete(Runnable completion, long patienceNanos) {
         Executor chosen = callbacks;

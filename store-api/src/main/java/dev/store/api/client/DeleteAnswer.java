@@ -4,10 +4,10 @@ import dev.store.api.v1.DeleteResult;
 import java.util.List;
 
 /**
- * The answer to a deletion.
+ * The response to a deletion.
  *
  * @param deleted how many keys were deleted
- * @param previous the deleted entries in ascending key order, if they were asked for
+ * @param previous the deleted entries in ascending key order, if they were requested
  */
 public record DeleteAnswer(Header header, long deleted, List<Entry> previous) implements OpAnswer {
     public DeleteAnswer {

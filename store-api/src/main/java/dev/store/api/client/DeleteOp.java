@@ -4,7 +4,7 @@ import dev.store.api.v1.Delete;
 import dev.store.api.v1.LockGuard;
 import java.util.Objects;
 
-/** A deletion of keys. Made by {@link Op#delete}; immutable. Deleting nothing is not an error. */
+/** A deletion of keys. Created by {@link Op#delete}; immutable. It is not an error if no key matches. */
 public final class DeleteOp implements Op {
     private final Delete delete;
 
@@ -16,12 +16,15 @@ public final class DeleteOp implements Op {
         return new DeleteOp(Delete.newBuilder().setKeys(keys.toProto()).build());
     }
 
-    /** Also answers with the deleted entries, of which there may be at most 4 MiB. */
+    /** Also returns the deleted entries, which may total at most 4 MiB. */
     public DeleteOp returnPrevious() {
         return new DeleteOp(delete.toBuilder().setReturnPrevious(true).build());
     }
 
-    /** Demands that a lock is still held under this token; else LOCK_NOT_HELD, and nothing is changed. At most 16. */
+    /**
+     * Requires that this fencing token still holds the lock. Otherwise the write fails with LOCK_NOT_HELD and changes
+     * nothing. At most 16 locks can be required.
+     */
     public DeleteOp requireLock(String name, long token) {
         return new DeleteOp(delete.toBuilder()
                 .addRequiredLocks(LockGuard.newBuilder().setName(name).setToken(token))

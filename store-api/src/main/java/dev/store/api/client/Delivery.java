@@ -10,11 +10,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls one listener, one call at a time and in order, on an executor. What waits here is bounded by the credit of the
- * stream that it came from: each item gives its credit back when it was delivered or dropped.
+ * Queues the callbacks of one watch listener, and runs them one at a time and in order on an executor. The flow-control
+ * credit of the source stream bounds the queue: each item returns its credit when it is delivered or dropped.
  */
 final class Delivery implements Runnable {
-    /** After this many calls in a row the thread is given back to the executor, for others. */
+    /**
+     * After this many consecutive callbacks, the thread is returned to the executor so that other listeners can run.
+     */
     private static final int CALLS_IN_A_ROW = 16;
 
     private record Item(Runnable call, @Nullable WatchStream credit) {}
@@ -24,7 +26,7 @@ final class Delivery implements Runnable {
     private final Consumer<Throwable> broken;
     private final Queue<Item> queue = new ArrayDeque<>();
     private boolean running;
-    /** The listener threw: only the end is still told. */
+    /** Set when the listener has thrown. Only the final callback is still delivered. */
     private boolean dropping;
 
     private boolean ended;
@@ -32,8 +34,11 @@ final class Delivery implements Runnable {
     private final AtomicLong delivered = new AtomicLong();
 
     /**
-     * @param giveBack takes the credit of an item; called without locks held
-     * @param broken told when the listener threw or the executor refused; nothing is delivered after that but the end
+     * Creates an empty queue.
+     *
+     * @param giveBack receives the credit of an item; called without locks held
+     * @param broken called when the listener throws or the executor rejects a task; only the final callback is
+     *     delivered after that
      */
     Delivery(Executor executor, Consumer<WatchStream> giveBack, Consumer<Throwable> broken) {
         this.executor = executor;
@@ -60,7 +65,7 @@ final class Delivery implements Runnable {
         }
     }
 
-    /** Makes this the last call: at once, dropping what waits, or after what waits. */
+    /** Queues the final callback. With {@code atOnce}, the pending callbacks are dropped first. */
     void end(Runnable last, boolean atOnce) {
         List<WatchStream> credits = List.of();
         boolean start;
@@ -83,7 +88,7 @@ final class Delivery implements Runnable {
         }
     }
 
-    /** Gives the credits of all that waits back now, because their stream is not to be held up by it any more. */
+    /** Returns the credits of all pending items now, so that this listener no longer blocks their stream. */
     void releaseCredits() {
         List<WatchStream> credits;
         synchronized (this) {
@@ -101,7 +106,7 @@ final class Delivery implements Runnable {
         return queue.size();
     }
 
-    /** How many calls were finished. */
+    /** The number of completed callbacks. */
     long delivered() {
         return delivered.get();
     }
@@ -120,7 +125,7 @@ final class Delivery implements Runnable {
         try {
             executor.execute(this);
         } catch (RuntimeException e) {
-            // The executor was shut down under the watch: the end is told on this thread, as there is no other.
+            // The executor was shut down while the watch was open, so run the final callback on this thread.
             failed(e);
             run();
         }

@@ -6,7 +6,7 @@ import io.grpc.ManagedChannel;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
-/** One member's address, the channel to it, and how it behaved lately. Thread-safe. */
+/** One member's address, its channel and its recent failures. Thread-safe. */
 final class Endpoint {
     private static final long FIRST_PENALTY_NANOS = 100_000_000L;
     private static final long LONGEST_PENALTY_NANOS = 5_000_000_000L;
@@ -29,7 +29,7 @@ final class Endpoint {
         return address;
     }
 
-    /** The channel, made on first use. */
+    /** The channel, created on first use. */
     ManagedChannel channel() {
         ManagedChannel open = channel;
         return open != null ? open : open();
@@ -53,12 +53,12 @@ final class Endpoint {
         return channel().getState(true) == ConnectivityState.READY;
     }
 
-    /** Whether it failed a moment ago, so that another is to be preferred. */
+    /** Whether the member failed recently, so that other members are preferred. */
     boolean avoided(long nowNanos) {
         return failures > 0 && avoidUntilNanos - nowNanos > 0;
     }
 
-    /** Until when it is better avoided, in {@link System#nanoTime} terms. */
+    /** The {@link System#nanoTime} until which the member is avoided. */
     long avoidUntilNanos() {
         return avoidUntilNanos;
     }
@@ -70,33 +70,35 @@ final class Endpoint {
         }
     }
 
-    /** Takes note of a failed attempt on {@code used}. */
+    /** Records a failed attempt on the channel {@code used}. */
     synchronized void failed(ErrorCode code, ManagedChannel used) {
         switch (code) {
             case UNREACHABLE -> {
-                // A channel waits up to two minutes before it dials again; a new one dials at once.
+                // A failed channel waits up to two minutes before it reconnects; a new one connects immediately.
                 if (channel == used && !closed && !isStillConnecting(used)) {
                     channel = null;
                     used.shutdown();
                 }
                 punish();
             }
-            // One that is full is not asked again at once either: others may have room.
+            // An overloaded member is avoided too, because others may have capacity.
             case CONNECTION_LOST, NO_LEADER, NOT_READY, REVISION_NOT_REACHED, DEADLINE_EXCEEDED, OVERLOADED -> punish();
             default -> {
-                // An answer about the request, not about the member.
+                // The error is about the request, not about the member.
             }
         }
     }
 
-    /** Whether it was just begun: what a slow machine has done of the work is not to be thrown away. */
+    /**
+     * Whether a recent connection attempt is still in progress. On a slow machine, restarting it would waste its work.
+     */
     private boolean isStillConnecting(ManagedChannel used) {
         return (System.nanoTime() - openedNanos < CONNECTING_NANOS
                         || maker.coldStart().lasts())
                 && used.getState(false) == ConnectivityState.CONNECTING;
     }
 
-    /** Whether nothing says that it cannot be reached but that this process has just begun. */
+    /** Whether the member may be unreachable only because this process is still starting up. */
     boolean needsMoreTime() {
         ManagedChannel open = channel;
         return open != null && maker.coldStart().lasts() && open.getState(false) == ConnectivityState.CONNECTING;

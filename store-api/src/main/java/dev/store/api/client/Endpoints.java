@@ -8,9 +8,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members that the client may ask. It stays with one that answers, and goes on to another when that one fails; one that
- * failed is left alone for a while, longer each time. Which other one is a matter of chance, and once in a while the client
- * moves by itself: so the clients of a member that goes spread over all the others, and come back to it. Thread-safe.
+ * Selects the member that the client sends requests to. Thread-safe.
+ *
+ * <p>The client stays with a member until it fails. A failed member is avoided for an exponentially growing time. The
+ * next member is chosen at random, and every 10 to 30 minutes the client chooses again on its own. The clients of a
+ * failed member therefore spread over the others, and rebalance after it returns.
  */
 final class Endpoints {
     private static final long SHORTEST_STAY_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -24,7 +26,11 @@ final class Endpoints {
     private volatile long stayUntilNanos;
     private boolean closed;
 
-    /** @param byChance false: the members are asked in the order of the list */
+    /**
+     * Creates the endpoints.
+     *
+     * @param byChance true to choose members at random, false to try them in list order
+     */
     Endpoints(List<String> addresses, ChannelMaker maker, boolean byChance) {
         this.maker = maker;
         this.byChance = byChance;
@@ -34,7 +40,7 @@ final class Endpoints {
             list.add(new Endpoint(address, maker));
         }
         this.all = list;
-        // Clients that all know the members in the same order must not all ask the same one.
+        // Clients that have the same list must not all start with the same member.
         this.preferred = byChance ? ThreadLocalRandom.current().nextInt(list.size()) : 0;
     }
 
@@ -71,12 +77,12 @@ final class Endpoints {
         }
     }
 
-    /** The one to ask next, other than {@code failed} if there is another. */
+    /** The member to try next, other than {@code failed} if possible. */
     Endpoint pick(@Nullable Endpoint failed) {
         return pickOther(failed == null ? List.of() : List.of(failed));
     }
 
-    /** The one to ask next, other than those that were asked if there is another. */
+    /** The member to try next, other than those in {@code asked} if possible. */
     Endpoint pickOther(Collection<Endpoint> asked) {
         List<Endpoint> list = all;
         int start = preferred % list.size();
@@ -109,7 +115,7 @@ final class Endpoints {
         return list.get(chosen);
     }
 
-    /** The one with this address, which need not be among those that {@link #pick} chooses from. */
+    /** The endpoint with this address, which need not be among those that {@link #pick} chooses from. */
     synchronized Endpoint at(String address) {
         for (Endpoint endpoint : all) {
             if (endpoint.address().equals(address)) {
@@ -129,7 +135,7 @@ final class Endpoints {
         return endpoint;
     }
 
-    /** Replaces the members; those that stay keep their channels. */
+    /** Replaces the list of members. Members that remain keep their channels. */
     void replace(List<String> addresses) {
         List<Endpoint> gone;
         synchronized (this) {

@@ -7,17 +7,18 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * One key with its value and what is known about it at some revision.
+ * A key-value pair with its metadata, as of some revision.
  *
  * @param key the key, without its namespace
- * @param value the value; empty where only keys were asked for
+ * @param value the value; empty if only keys were requested
  * @param createRevision revision at which the key was created
- * @param modRevision revision of the last put; in a deletion, its revision
- * @param version number of puts since the key was created; 0 in a deletion
+ * @param modRevision revision of the last put; in a delete event, that of the deletion
+ * @param version number of puts since the key was created; 0 in a delete event
  * @param leaseId lease that the key is attached to; 0 means none
- * @param createdAtMillis leader's time of the put that created the key, in ms since 1970
- * @param modifiedAtMillis leader's time of the last put, in ms since 1970; in a deletion, its time
- * @param modifiedBy who made the last change; {@code anonymous} if nobody is known
+ * @param createdAtMillis when the key was created, by the leader's clock, in ms since 1970
+ * @param modifiedAtMillis when the key was last put, by the leader's clock, in ms since 1970; in a delete event, the
+ *     time of the deletion
+ * @param modifiedBy the principal that made the last write; {@code anonymous} if unauthenticated
  */
 public record Entry(
         Bytes key,
@@ -35,12 +36,12 @@ public record Entry(
         return value.utf8();
     }
 
-    /** Leader's time of the put that created the key. */
+    /** When the key was created, by the leader's clock. */
     public Instant createdAt() {
         return Instant.ofEpochMilli(createdAtMillis);
     }
 
-    /** Leader's time of the last put. */
+    /** When the key was last put, by the leader's clock. */
     public Instant modifiedAt() {
         return Instant.ofEpochMilli(modifiedAtMillis);
     }

@@ -5,28 +5,30 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * All entries of a range of any size, at one revision, in ascending key order.
+ * Streams all entries of a range of any size, at one revision, in ascending key order.
  *
- * <p>Pulled, not pushed: a member sends what is asked for, so nothing piles up, and it goes on at another member where it
- * was if one fails. Take it either as an iterator, which blocks for each next chunk, or by {@link #next()}.
+ * <p>The stream applies backpressure: a member sends chunks only as you request them. If the member fails, the stream
+ * resumes on another one. Consume it either with the iterator, which blocks for each chunk, or with {@link #next()}.
  */
 public sealed interface EntryStream extends Iterable<Entry>, AutoCloseable permits RangeStream {
     /**
-     * The next entries; an empty list means that there are no more. Ask again only when this is answered. It fails with
-     * DEADLINE_EXCEEDED if they do not come within the timeout of the view that made the stream.
+     * Requests the next entries. An empty list marks the end of the stream. The future fails with DEADLINE_EXCEEDED if
+     * the entries do not arrive within the timeout of the view that created the stream.
      *
-     * @throws IllegalStateException if the last one was not answered yet
+     * @throws IllegalStateException if the future of the previous call has not completed yet
      */
     CompletableFuture<List<Entry>> next();
 
-    /** The revision that is read; 0 before the first entries came. */
+    /** The revision that is being read; 0 until the first entries arrive. */
     long revision();
 
-    /** The entries that were not taken yet. Blocks; failures are {@link dev.store.api.error.StoreException}. */
+    /**
+     * Iterates over the remaining entries. Blocks, and throws {@link dev.store.api.error.StoreException} on failure.
+     */
     @Override
     Iterator<Entry> iterator();
 
-    /** Ends the stream. */
+    /** Cancels the stream. */
     @Override
     void close();
 }

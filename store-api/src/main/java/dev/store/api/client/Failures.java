@@ -11,7 +11,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What the end of a gRPC call means to this client, which knows whether the call ever left it. */
+/**
+ * Converts the status of a failed gRPC call to a {@link StoreException}, taking into account whether the request was
+ * ever sent.
+ */
 final class Failures {
     private static final Metadata.Key<byte[]> DETAILS =
             Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER);
@@ -22,17 +25,17 @@ final class Failures {
     private Failures() {}
 
     /**
-     * The error of a call that ended with {@code status}.
+     * Returns the error of a call that closed with {@code status}.
      *
-     * @param remote address of the connection that the call went out on; null if it never went out
+     * @param remote address of the connection that the call was sent on; null if it was never sent
      */
     static StoreException of(Status status, Metadata trailers, @Nullable Object remote, Endpoint endpoint) {
         if (status.getCause() instanceof StoreException own) {
-            return own; // The call was not sent, for the client could not log in.
+            return own; // The call was not sent, because the login failed.
         }
         StoreException error = GrpcErrors.fromStatus(status, trailers, null);
         if (trailers.containsKey(DETAILS)) {
-            return error; // The member's own words.
+            return error; // The error came from the member.
         }
         if (String.valueOf(error.getMessage()).contains("INADEQUATE_SECURITY")) {
             return TlsTrouble.plainRefused(endpoint.address());
@@ -40,15 +43,15 @@ final class Failures {
         ErrorCode code =
                 switch (error.code()) {
                     case CONNECTION_LOST, UNREACHABLE, DEADLINE_EXCEEDED -> error.code();
-                    // A member that is shut down by force resets its streams with CANCEL: nobody here canceled.
+                    // A member that is shut down forcibly resets its streams with CANCEL; the caller did not cancel.
                     case CANCELED -> ErrorCode.CONNECTION_LOST;
-                    // Netty's word for a connection that went away while the request was written.
+                    // Netty throws this if the connection closes while the request is being written.
                     default -> status.getCause() instanceof ClosedChannelException ? ErrorCode.CONNECTION_LOST : null;
                 };
         if (code == null) {
             return error;
         }
-        // gRPC does not say in the status whether the request was sent; it was not if there was no connection for it.
+        // The gRPC status does not say whether the request was sent. Without a connection, it was not.
         if (remote == null) {
             code = ErrorCode.UNREACHABLE;
         }
@@ -62,10 +65,10 @@ final class Failures {
                 status.getCause());
     }
 
-    /** What gRPC says at length, in the words of this client. */
+    /** Shortens gRPC's verbose deadline message. */
     private static String timeIsOver(@Nullable String said, boolean connected) {
         Matcher time = SECONDS.matcher(String.valueOf(said));
-        return (connected ? " did not answer" : " could not be reached")
+        return (connected ? " did not respond" : " could not be reached")
                 + (time.find() ? " within " + time.group(1) + " s" : " in time");
     }
 

@@ -4,7 +4,7 @@ import dev.store.api.v1.GetResponse;
 import java.util.Optional;
 
 /**
- * The answer to a read of one key.
+ * The response to a read of one key.
  *
  * @param entry the entry; empty if the key does not exist at the revision
  */

@@ -1,9 +1,9 @@
 package dev.store.api.client;
 
 /**
- * Hash of all entries of a member at a revision, equal on all members that have reached it.
+ * The response to a hash request: a hash of all entries at a revision, equal on all members that have reached it.
  *
- * @param hash 64 bits
+ * @param hash the 64-bit hash
  * @param hashRevision the revision that was hashed
  * @param compactRevision compaction revision of the member
  * @param entries how many entries were hashed

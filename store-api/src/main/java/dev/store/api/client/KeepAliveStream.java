@@ -11,7 +11,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 
-/** One bidirectional call that carries renewals. Used only within {@link KeepAlives}' synchronization context. */
+/** A bidirectional stream of lease keepalives. Used only within the synchronization context of {@link KeepAlives}. */
 final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> {
     private final KeepAlives keepAlives;
     private final Endpoint endpoint;

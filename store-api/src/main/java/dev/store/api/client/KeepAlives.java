@@ -18,20 +18,20 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renews the leases of a client: all that are about due in one message for each namespace, on one stream. If the member does
- * not answer soon, others are asked beside it, one after the other: whichever answers first counts, so that a member that
- * hangs, or waits for one that does, costs no lease.
+ * Renews the leases of a client. Leases that are due, or nearly due, are batched into one message per namespace on one
+ * stream. If the member does not respond quickly, the renewal is hedged: it is also sent to other members, one after
+ * another, and the first response counts. So no lease expires because a member hangs, or waits for one that does.
  *
- * <p>Everything here happens within one synchronization context: no locks, no blocking.
+ * <p>All code runs in one synchronization context, without locks or blocking.
  */
 final class KeepAlives {
     private static final Backoff BACKOFF = new Backoff(50_000_000L, 1_000_000_000L);
     private static final long SHORTEST_PATIENCE_NANOS = 300_000_000L;
     private static final long LONGEST_PATIENCE_NANOS = 5_000_000_000L;
-    /** Most members that are asked in turn within a third of the time to live, and most streams that are still listened to. */
+    /** Maximum number of members that are tried within a third of the TTL, and of streams that are open at once. */
     private static final int MEMBERS_IN_TURN = 4;
 
-    /** One message under way: handles by the id they renew. */
+    /** One keepalive message in flight, with its lease handles by id. */
     private record Batch(KeepAliveStream on, Map<Long, List<KeptLease>> leases, long sentNanos) {}
 
     private final Connection connection;
@@ -39,11 +39,11 @@ final class KeepAlives {
     private final Set<KeptLease> kept = new LinkedHashSet<>();
     private final List<Batch> underWay = new ArrayList<>();
     private @Nullable KeepAliveStream stream;
-    /** Streams that did not answer in time, and may do so yet. */
+    /** Streams that did not respond in time, but still may. */
     private final List<KeepAliveStream> slow = new ArrayList<>();
 
     private @Nullable Endpoint failed;
-    /** Clients that lose a member together do not all come to the next one together. */
+    /** Jitter factor of the hedging delay, so that the clients of a failed member do not all fail over at once. */
     private double share = nextShare();
 
     private @Nullable StoreException lastFailure;
@@ -81,7 +81,9 @@ final class KeepAlives {
         });
     }
 
-    /** Loses what has ended, leaves a stream that does not answer, renews what is due, and sets the clock for the next. */
+    /**
+     * Drops expired leases, hedges an unresponsive stream, renews the leases that are due, and schedules the next tick.
+     */
     private void tick() {
         if (wake != null) {
             wake.cancel();
@@ -120,11 +122,14 @@ final class KeepAlives {
         return null;
     }
 
-    /** Asks another member beside one that does not answer; the only one there is, is asked anew. */
+    /**
+     * Hedges an unresponsive stream by also trying another member. If there is only one member, opens a new stream to
+     * it.
+     */
     private void leaveBehind(KeepAliveStream hung) {
         StoreException cause = new StoreException(
                 ErrorCode.DEADLINE_EXCEEDED,
-                hung.endpoint().address() + ": no answer to a renewal within " + patienceNanos() / 1_000_000 + " ms");
+                hung.endpoint().address() + ": no response to a keepalive within " + patienceNanos() / 1_000_000 + " ms");
         if (connection.endpoints().size() == 1) {
             hung.close();
             ended(hung, cause);
@@ -132,7 +137,7 @@ final class KeepAlives {
         }
         slow.add(hung);
         if (slow.size() >= MEMBERS_IN_TURN) {
-            // Not the first: where all members are slow, its answer is the one that comes in time.
+            // Keep the oldest stream: if all members are slow, its response is the one that arrives in time.
             closeSlow(slow.remove(1));
         }
         lost(hung, cause);
@@ -158,7 +163,7 @@ final class KeepAlives {
                         .computeIfAbsent(lease.namespace(), namespace -> new LinkedHashMap<>())
                         .computeIfAbsent(lease.id(), id -> new ArrayList<>(1))
                         .add(lease);
-                // Again if this one is not answered.
+                // Retry at this time if no response arrives.
                 lease.due(now + Math.max(SHORTEST_PATIENCE_NANOS, KeptLease.intervalNanos(lease.ttlNanos())));
             }
         }
@@ -172,7 +177,7 @@ final class KeepAlives {
         }
     }
 
-    /** One that is not being asked; if all are, another one than the last. */
+    /** Picks a member with no keepalive in flight or, if there is none, any member but the last one that failed. */
     private Endpoint next() {
         Set<Endpoint> asked = new LinkedHashSet<>();
         slow.forEach(late -> asked.add(late.endpoint()));
@@ -208,7 +213,7 @@ final class KeepAlives {
         }
     }
 
-    /** When something is to be done next. */
+    /** The time of the next tick. */
     private long nextNanos(long now) {
         long next = now + LONGEST_PATIENCE_NANOS;
         for (KeptLease lease : kept) {
@@ -225,7 +230,7 @@ final class KeepAlives {
         if (oldest != null) {
             next = earlier(next, oldest.sentNanos() + patienceNanos());
         }
-        // Not exactly then, but just after: the clock of the timer is another.
+        // Slightly later, because the timer uses a different clock.
         return next + 1_000_000L;
     }
 
@@ -238,8 +243,8 @@ final class KeepAlives {
     }
 
     /**
-     * How long one member is waited for: all are asked within a third of the shortest time to live, so that there is time for
-     * each to answer late.
+     * The hedging delay. All members are tried within a third of the shortest TTL, which leaves each of them time to
+     * respond late.
      */
     private long patienceNanos() {
         int members = Math.min(MEMBERS_IN_TURN, connection.endpoints().size());
@@ -267,7 +272,7 @@ final class KeepAlives {
             }
         }
         if (batch == null) {
-            return; // To nothing that was asked: no lease may live longer by it.
+            return; // An unsolicited response must not extend any lease.
         }
         underWay.remove(batch);
         failures = 0;
@@ -275,7 +280,7 @@ final class KeepAlives {
         lastFailure = null;
         from.endpoint().succeeded();
         if (slow.remove(from)) {
-            // Slow, but it answers: better than the one that has taken its place, if that does not.
+            // The slow stream has responded before its replacement, so switch back to it.
             if (stream != null) {
                 slow.add(stream);
             }
@@ -339,7 +344,7 @@ final class KeepAlives {
         }
     }
 
-    /** What was asked of a member is due again, and asked of another. */
+    /** Makes the renewals in flight on a failed stream due again, so that they are sent to another member. */
     private void lost(KeepAliveStream from, StoreException cause) {
         stream = null;
         share = nextShare();
@@ -366,7 +371,7 @@ final class KeepAlives {
         StoreException failure = lastFailure;
         return new StoreException(
                 failure == null ? ErrorCode.DEADLINE_EXCEEDED : failure.code(),
-                "lease: " + lease.id() + " may have ended: no renewal was acknowledged within its time"
+                "lease: " + lease.id() + " may have expired: no keepalive was acknowledged within its TTL"
                         + (failure == null ? "" : "; the last failure: " + failure.getMessage()));
     }
 

@@ -6,9 +6,11 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** One lease that {@link KeepAlives} renews. What is not volatile is used only within its synchronization context. */
+/** A lease that {@link KeepAlives} renews. Non-volatile fields are used only within its synchronization context. */
 final class KeptLease implements Lease {
-    /** Whoever holds a lock for ten minutes wants to know sooner that a restore or an operator has ended it. */
+    /**
+     * Caps the renewal interval, so that the holder of a long lease soon learns if a restore or an operator revoked it.
+     */
     private static final long LONGEST_INTERVAL_NANOS = 30_000_000_000L;
 
     private final Scope scope;
@@ -20,15 +22,15 @@ final class KeptLease implements Lease {
     private volatile boolean over;
     private long dueNanos;
 
-    /** A lease of which nothing is known yet; {@link #first} completes when it was renewed. */
+    /** Creates a handle for an existing lease with unknown TTL. {@link #first} completes after the first renewal. */
     KeptLease(Scope scope, long id) {
         this(scope, id, 0, System.nanoTime());
-        // Until the first answer, it may take as long as a call.
+        // The first renewal may take as long as a call's timeout.
         endsNanos = System.nanoTime() + scope.settings.timeoutNanos();
         dueNanos = System.nanoTime();
     }
 
-    /** A lease that was granted with a call sent at {@code sentNanos}. */
+    /** Creates a handle for a lease whose grant request was sent at {@code sentNanos}. */
     KeptLease(Scope scope, long id, long ttlNanos, long sentNanos) {
         this.scope = scope;
         this.id = id;
@@ -37,7 +39,7 @@ final class KeptLease implements Lease {
         this.dueNanos = sentNanos + intervalNanos(ttlNanos);
     }
 
-    /** Its first renewal is not waited for: it was granted. */
+    /** Marks a newly granted lease as ready, without waiting for a renewal. */
     KeptLease granted() {
         first.complete(this);
         return this;
@@ -51,7 +53,7 @@ final class KeptLease implements Lease {
         return scope.namespace();
     }
 
-    /** Time to live as last told, in ns; 0 if not told yet. */
+    /** The TTL that the cluster last reported, in ns; 0 if it has not reported one yet. */
     long ttlNanos() {
         return ttlNanos;
     }
@@ -64,12 +66,12 @@ final class KeptLease implements Lease {
         return endsNanos;
     }
 
-    /** How much earlier than due it may be renewed, to go with others. */
+    /** How early the lease may be renewed so that it can be batched with others. */
     long slackNanos() {
         return intervalNanos(ttlNanos) / 4;
     }
 
-    /** How long after a renewal the next one is due. */
+    /** The interval between renewals. */
     static long intervalNanos(long ttlNanos) {
         return Math.min(ttlNanos / 3, LONGEST_INTERVAL_NANOS);
     }
@@ -78,7 +80,7 @@ final class KeptLease implements Lease {
         dueNanos = nanos;
     }
 
-    /** A renewal sent at {@code sentNanos} was acknowledged. */
+    /** Records that the renewal sent at {@code sentNanos} was acknowledged. */
     void renewed(long newTtlNanos, long sentNanos) {
         ttlNanos = newTtlNanos;
         endsNanos = sentNanos + newTtlNanos;
@@ -91,7 +93,7 @@ final class KeptLease implements Lease {
     void lose(StoreException cause) {
         if (!over) {
             over = true;
-            // Elsewhere: what hangs on these futures may block, and the other leases must be renewed meanwhile.
+            // Use another thread: callbacks on these futures may block, and the other leases must still be renewed.
             scope.connection.complete(
                     () -> {
                         if (!first.completeExceptionally(cause)) {
@@ -139,7 +141,7 @@ final class KeptLease implements Lease {
         try {
             revoke().join();
         } catch (CompletionException e) {
-            // It ends by itself; LEASE_NOT_FOUND says that it has.
+            // The lease will expire by itself, or already has (LEASE_NOT_FOUND).
             letGo();
         }
     }
@@ -147,11 +149,11 @@ final class KeptLease implements Lease {
     static StoreException denied(long id) {
         return new StoreException(
                 ErrorCode.PERMISSION_DENIED,
-                "this client may not renew lease " + id + " (expected: a lease of its own, or the roles of the owner)");
+                "this client may not renew lease " + id + " (expected: a lease that it granted, or the roles of the lease's owner)");
     }
 
     static StoreException notFound(long id) {
         return new StoreException(
-                ErrorCode.LEASE_NOT_FOUND, "lease: " + id + " (expected: one that exists; it has ended)");
+                ErrorCode.LEASE_NOT_FOUND, "lease: " + id + " (expected: an existing lease; it has expired or was revoked)");
     }
 }

@@ -5,7 +5,7 @@ import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.KeySpan;
 import java.util.Objects;
 
-/** Which keys of a namespace a request means: one key, those with a prefix, or a half-open interval. */
+/** Selects keys of a namespace: one key, all keys with a prefix, or a half-open interval. */
 public final class Keys {
     private final KeySelector selector;
 
@@ -61,17 +61,17 @@ public final class Keys {
         return prefix(Bytes.EMPTY);
     }
 
-    /** The keys that a message of {@code store.v1} means. */
+    /** Converts from the {@code store.v1} message. */
     public static Keys of(KeySelector selector) {
         return new Keys(selector);
     }
 
-    /** For a message of {@code store.v1}. */
+    /** Converts to the {@code store.v1} message. */
     public KeySelector toProto() {
         return selector;
     }
 
-    /** Those of the keys of {@code selector} that come after {@code last}. */
+    /** Narrows {@code selector} to the keys after {@code last}. */
     static KeySelector after(ByteString last, KeySelector selector) {
         KeySpan.Builder rest = KeySpan.newBuilder().setStart(last.concat(ByteString.copyFrom(new byte[1])));
         switch (selector.getKindCase()) {
@@ -83,7 +83,7 @@ public final class Keys {
         return KeySelector.newBuilder().setSpan(rest).build();
     }
 
-    /** The least key above all keys with the prefix; empty if there is none. */
+    /** The smallest key that is greater than all keys with the prefix; empty if there is none. */
     private static ByteString endOfPrefix(ByteString prefix) {
         byte[] end = prefix.toByteArray();
         for (int i = end.length - 1; i >= 0; i--) {

@@ -20,11 +20,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys and values of one namespace: reads, writes and transactions.
+ * The key-value API of one namespace: reads, writes and transactions.
  *
- * <p>Immutable: {@link #serializable()} and its like return another view. Futures fail with
- * {@link dev.store.api.error.StoreException}. Reads are retried until the timeout; mutations too, exactly once, unless
- * {@link #exactlyOnce(boolean)} says otherwise.
+ * <p>Immutable: methods such as {@link #serializable()} return a new view. Futures fail with
+ * {@link dev.store.api.error.StoreException}. Reads and writes are retried until the timeout. A retried write is
+ * applied exactly once; see {@link #exactlyOnce(boolean)}.
  */
 public final class KvClient {
     private final Scope scope;
@@ -33,29 +33,33 @@ public final class KvClient {
         this.scope = scope;
     }
 
-    /** Calls may take this long, with all their attempts: more than 0, at most 5 minutes. 5 s if not set. */
+    /**
+     * Returns a view with this timeout per call, including retries: more than 0, at most 5 minutes. The default is 5 s.
+     */
     public KvClient timeout(Duration timeout) {
         return new KvClient(scope.with(scope.settings.withTimeout(timeout)));
     }
 
-    /** Reads reflect every write acknowledged anywhere before they began. The default. */
+    /** Returns a view whose reads reflect every write that was acknowledged before they began. This is the default. */
     public KvClient linearizable() {
         return new KvClient(scope.with(scope.settings.withSerializable(false)));
     }
 
-    /** Reads are answered from what the asked member has applied: fast, without a leader, possibly behind. */
+    /**
+     * Returns a view that reads a member's local state. This is fast and needs no leader, but the data may be stale.
+     */
     public KvClient serializable() {
         return new KvClient(scope.with(scope.settings.withSerializable(true)));
     }
 
-    /** Reads wait until the asked member has reached this revision; 0 means do not wait. */
+    /** Returns a view whose reads wait until the member has reached this revision; 0 means do not wait. */
     public KvClient atLeast(long revision) {
         return new KvClient(scope.with(scope.settings.withAtLeast(revision)));
     }
 
     /**
-     * Whether mutations carry an operation id, so that one whose outcome is not known is sent again and still applied
-     * once. Without, such a mutation fails with its outcome unknown. On by default.
+     * Sets whether writes carry an operation id, which makes them idempotent. With an id, a write with an unknown
+     * outcome is retried and still applied only once. Without one, it fails with its outcome unknown. On by default.
      */
     public KvClient exactlyOnce(boolean wanted) {
         return new KvClient(scope.with(scope.settings.withExactlyOnce(wanted)));
@@ -185,21 +189,22 @@ public final class KvClient {
         }.start();
     }
 
-    /** Reads keys of any number and size at one revision, as they are taken. */
+    /** Streams a range of any size at one revision, with backpressure. */
     public EntryStream stream(Keys keys) {
         return stream(Op.range(keys));
     }
 
     /**
-     * Reads keys of any number and size at one revision, as they are taken.
+     * Streams a range of any size at one revision, with backpressure.
      *
-     * @throws IllegalArgumentException if the range is sorted otherwise than by ascending key, counted or continued
+     * @throws IllegalArgumentException if the range is not in ascending key order, requests a count, or has a
+     *     continuation token
      */
     public EntryStream stream(RangeOp range) {
         return new RangeStream(scope, range.toProto());
     }
 
-    /** Runs a transaction. One that only reads is as fresh as other reads of this view. */
+    /** Runs a transaction. A read-only transaction has the same consistency as the other reads of this view. */
     public CompletableFuture<TxnAnswer> txn(Transaction txn) {
         Retry retry = txn.writes() ? Call.mutation(scope) : Retry.READ;
         return new Call<TxnRequest, TxnResponse, TxnAnswer>(scope, KVGrpc.getTxnMethod(), retry) {
@@ -227,15 +232,15 @@ public final class KvClient {
         }.start();
     }
 
-    /** Forgets versions that were overwritten or deleted at or before this revision. */
+    /** Compacts the history: discards versions that were overwritten or deleted at or before this revision. */
     public CompletableFuture<CompactAnswer> compact(long revision) {
         return compact(revision, false);
     }
 
     /**
-     * Forgets versions that were overwritten or deleted at or before this revision.
+     * Compacts the history: discards versions that were overwritten or deleted at or before this revision.
      *
-     * @param waitPhysical whether to wait until the member asked has also removed them from its files' live data
+     * @param waitPhysical whether to wait until the member has also removed them from the live data in its files
      */
     public CompletableFuture<CompactAnswer> compact(long revision, boolean waitPhysical) {
         return new Call<CompactRequest, CompactResponse, CompactAnswer>(

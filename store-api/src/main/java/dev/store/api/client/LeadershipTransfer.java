@@ -1,7 +1,7 @@
 package dev.store.api.client;
 
 /**
- * A change of leadership that was asked for.
+ * The response to a leadership transfer.
  *
  * @param leader name of the new leader
  */

@@ -5,38 +5,38 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A lease that this client keeps alive, by renewing it each third of its time to live, and at least twice a minute,
- * together with its others. It is kept until it is revoked, let go or lost. Thread-safe.
+ * A lease that this client keeps alive until it is revoked, released with {@link #letGo()}, or lost. The client renews
+ * it every third of its time to live (TTL), and at least twice a minute, batched with its other leases. Thread-safe.
  */
 public sealed interface Lease extends AutoCloseable permits KeptLease {
-    /** Its id, to attach keys to. */
+    /** The lease id, which you attach keys to. */
     long id();
 
-    /** How long it lives after the last renewal. */
+    /** The time to live after each renewal. */
     Duration ttl();
 
     /**
-     * How long it certainly still lives, reckoned from when the last acknowledged renewal was sent; 0 once lost. The
-     * cluster never ends it earlier, whatever happens to members and clocks.
+     * A lower bound on the remaining lifetime, measured from when the last acknowledged keepalive was sent; 0 once the
+     * lease is lost. The cluster never expires the lease earlier, regardless of member failures and clock jumps.
      */
     Duration remaining();
 
     /**
-     * Completes, with the reason, when the lease is lost: with LEASE_NOT_FOUND when the cluster says that it has ended, or
-     * with another code when no renewal was acknowledged for so long that it may have. It is not renewed any more then. Does
-     * not complete if the lease is revoked or let go.
+     * Completes with the reason when the lease is lost. The code is LEASE_NOT_FOUND if the cluster reports that the
+     * lease is gone. It is another code if no keepalive was acknowledged for so long that the lease may have expired. A
+     * lost lease is no longer renewed. The future does not complete after {@link #revoke()} or {@link #letGo()}.
      */
     CompletableFuture<StoreException> lost();
 
-    /** Stops renewing it: it ends when its time has passed, unless somebody else renews it. */
+    /** Stops the keepalives. The lease expires after its TTL, unless another client renews it. */
     void letGo();
 
-    /** Ends it and deletes its keys. */
+    /** Revokes the lease and deletes its keys. */
     CompletableFuture<LeaseRevocation> revoke();
 
     /**
-     * Revokes it and waits until that is done, at most for the client's timeout. If that fails, the lease ends by itself when
-     * its time has passed.
+     * Revokes the lease and waits for the result, at most for the client's timeout. If that fails, the lease expires
+     * after its TTL.
      */
     @Override
     void close();

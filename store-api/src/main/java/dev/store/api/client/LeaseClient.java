@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Leases of one namespace: keys attached to one are deleted when it ends. */
+/** The lease API of one namespace. Keys that are attached to a lease are deleted when it expires or is revoked. */
 public final class LeaseClient {
     private final Scope scope;
 
@@ -26,17 +26,19 @@ public final class LeaseClient {
         this.scope = scope;
     }
 
-    /** Calls may take this long, with all their attempts: more than 0, at most 5 minutes. 5 s if not set. */
+    /**
+     * Returns a view with this timeout per call, including retries: more than 0, at most 5 minutes. The default is 5 s.
+     */
     public LeaseClient timeout(Duration timeout) {
         return new LeaseClient(scope.with(scope.settings.withTimeout(timeout)));
     }
 
-    /** Creates a lease with an id that the cluster chooses: 1 s to 365 days. Nobody keeps it alive. */
+    /** Grants a lease with a TTL of 1 s to 365 days and an id that the cluster chooses. The lease is not kept alive. */
     public CompletableFuture<LeaseGrant> grant(Duration ttl) {
         return grant(ttl, 0);
     }
 
-    /** Creates a lease with this id, which must be greater than 0 and free; 0 lets the cluster choose. */
+    /** Grants a lease with this id, which must be positive and unused; 0 lets the cluster choose. */
     public CompletableFuture<LeaseGrant> grant(Duration ttl, long id) {
         return new Call<LeaseGrantRequest, LeaseGrantResponse, LeaseGrant>(
                 scope, LeaseGrpc.getGrantMethod(), Call.mutation(scope)) {
@@ -60,8 +62,8 @@ public final class LeaseClient {
     }
 
     /**
-     * Creates a lease, 1 s to 365 days, and keeps it alive until it is revoked, let go or lost. Whoever ends the future (by
-     * canceling it, by {@code orTimeout}) has none.
+     * Grants a lease with a TTL of 1 s to 365 days, and keeps it alive until it is revoked, released or lost. If you
+     * complete the future first, by cancelling it or with {@code orTimeout}, the lease is revoked.
      */
     public CompletableFuture<Lease> open(Duration ttl) {
         CompletableFuture<Lease> asked = new CompletableFuture<>();
@@ -80,7 +82,7 @@ public final class LeaseClient {
         return grant(ttl).thenCompose(grant -> {
             long ttlNanos = grant.ttl().toNanos();
             if (System.nanoTime() - sentNanos >= ttlNanos / 3) {
-                // The grant took long: what is left of it is not known before it was renewed.
+                // The grant was slow, so the remaining lifetime is unknown until the first renewal.
                 return keepAlive(grant.id());
             }
             KeptLease lease = new KeptLease(scope, grant.id(), ttlNanos, sentNanos).granted();
@@ -90,8 +92,8 @@ public final class LeaseClient {
     }
 
     /**
-     * Renews a lease that exists, at once and then until it is revoked, let go or lost. Fails with LEASE_NOT_FOUND if there
-     * is none. Whoever ends the future has it renewed no more.
+     * Renews an existing lease immediately, and then keeps it alive until it is revoked, released or lost. Fails with
+     * LEASE_NOT_FOUND if there is no such lease. Cancelling the future stops the keepalives.
      */
     public CompletableFuture<Lease> keepAlive(long id) {
         KeptLease lease = new KeptLease(scope, id);
@@ -105,7 +107,7 @@ public final class LeaseClient {
         return asked;
     }
 
-    /** Ends a lease and deletes its keys, all at one revision. */
+    /** Revokes a lease and deletes its keys, all at one revision. */
     public CompletableFuture<LeaseRevocation> revoke(long id) {
         return new Call<LeaseRevokeRequest, LeaseRevokeResponse, LeaseRevocation>(
                 scope, LeaseGrpc.getRevokeMethod(), Call.mutation(scope)) {
@@ -126,12 +128,12 @@ public final class LeaseClient {
         }.start();
     }
 
-    /** Tells how long a lease still lives. */
+    /** Returns the remaining time to live of a lease. */
     public CompletableFuture<LeaseStatus> timeToLive(long id) {
         return timeToLive(id, false);
     }
 
-    /** Tells how long a lease still lives, and which keys are attached to it. */
+    /** Returns the remaining time to live of a lease and, optionally, its attached keys. */
     public CompletableFuture<LeaseStatus> timeToLive(long id, boolean withKeys) {
         return new Call<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse, LeaseStatus>(
                 scope, LeaseGrpc.getTimeToLiveMethod(), Retry.READ) {

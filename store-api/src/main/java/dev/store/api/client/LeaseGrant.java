@@ -3,9 +3,9 @@ package dev.store.api.client;
 import java.time.Duration;
 
 /**
- * A lease that was granted.
+ * The response to a lease grant.
  *
- * @param id its id
- * @param ttl how long it lives without being kept alive
+ * @param id the lease id
+ * @param ttl the time to live without keepalives
  */
 public record LeaseGrant(Header header, long id, Duration ttl) implements Versioned {}

@@ -6,8 +6,8 @@ import java.util.List;
 /**
  * One page of the leases of a namespace.
  *
- * @param leases in ascending order of id
- * @param more whether more follow; ask for those after the last id of this page
+ * @param leases the leases, sorted by id
+ * @param more whether more leases follow; request those after the last id of this page
  */
 public record LeaseList(Header header, List<Item> leases, boolean more) implements Versioned {
     public LeaseList {
@@ -17,8 +17,8 @@ public record LeaseList(Header header, List<Item> leases, boolean more) implemen
     /**
      * One lease.
      *
-     * @param id its id
-     * @param ttl how long it lives without being kept alive
+     * @param id the lease id
+     * @param ttl the time to live without keepalives
      * @param attachedKeys how many keys are attached to it
      */
     public record Item(long id, Duration ttl, long attachedKeys) {}

@@ -1,8 +1,8 @@
 package dev.store.api.client;
 
 /**
- * A lease that was ended.
+ * The response to a lease revocation.
  *
- * @param deleted how many keys were deleted with it
+ * @param deleted how many attached keys were deleted
  */
 public record LeaseRevocation(Header header, long deleted) implements Versioned {}

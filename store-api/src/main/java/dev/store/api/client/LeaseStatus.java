@@ -5,13 +5,13 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A lease as its leader knows it.
+ * The state of a lease according to the leader.
  *
- * @param id its id
- * @param ttl how long it lives without being kept alive
- * @param remaining how long it still lives if it is not kept alive; 0 while it is about to end
- * @param grantedAt leader's time of the grant
- * @param keys the attached keys in ascending order, if they were asked for
+ * @param id the lease id
+ * @param ttl the granted time to live
+ * @param remaining the remaining time to live; 0 if the lease is about to be revoked
+ * @param grantedAt when the lease was granted, by the leader's clock
+ * @param keys the attached keys in ascending order, if they were requested
  */
 public record LeaseStatus(Header header, long id, Duration ttl, Duration remaining, Instant grantedAt, List<Bytes> keys)
         implements Versioned {

@@ -12,14 +12,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exchanges a password for tokens: when the first call needs one, again while the last fifth of a token's life passes, and once
- * more when a member refuses one before its time. All calls share one exchange.
+ * A token source that logs in with a password. It logs in when the first call needs a token, during the last fifth of a
+ * token's lifetime, and when a member rejects a token before it expires. Concurrent calls share one login request.
  */
 final class Login implements Proof {
-    /** A token that is refused when it is this young would not be better a second time. */
+    /** If a token younger than this is rejected, a new one would be rejected too. */
     private static final long YOUNG_NANOS = 1_000_000_000L;
 
-    /** How long the answer to a wrong password is remembered, so that a thousand calls do not try it a thousand times. */
+    /** How long a failed login is cached, so that a thousand calls do not try a wrong password a thousand times. */
     private static final long REFUSAL_NANOS = 1_000_000_000L;
 
     private static final long DEFAULT_LIFE_MILLIS = 12 * 3_600_000L;
@@ -36,7 +36,11 @@ final class Login implements Proof {
     private @Nullable StoreException refusal;
     private long refusalEndsNanos;
 
-    /** @param exchange sends user and password to a member */
+    /**
+     * Creates the token source.
+     *
+     * @param exchange sends the login request to a member
+     */
     Login(Supplier<CompletableFuture<LoginResponse>> exchange, LongSupplier nanoClock, LongSupplier wallClock) {
         this.exchange = exchange;
         this.nanoClock = nanoClock;
@@ -101,13 +105,13 @@ final class Login implements Proof {
         gotNanos = now;
         long lifeMillis = response.getExpiresAtMs() - wallClock.getAsLong();
         if (lifeMillis <= 0 || lifeMillis > 60 * DEFAULT_LIFE_MILLIS) {
-            lifeMillis = DEFAULT_LIFE_MILLIS; // The clocks differ; a member will say when it is over.
+            lifeMillis = DEFAULT_LIFE_MILLIS; // The clocks differ; rely on a member to reject the expired token.
         }
         endNanos = now + lifeMillis * 1_000_000L;
         renewNanos = now + lifeMillis * 800_000L;
     }
 
-    /** A member that could not be reached is no answer to the password, and the call that asks next may try again. */
+    /** How long to cache a failed login. A transient error says nothing about the password, so it is not cached. */
     private static long pauseNanos(StoreException failure) {
         if (failure.code() == ErrorCode.LOGIN_SLOWED) {
             try {

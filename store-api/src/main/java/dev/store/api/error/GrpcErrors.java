@@ -14,10 +14,10 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one place where {@link StoreException} and gRPC status are turned into each other.
+ * Converts between {@link StoreException} and gRPC status.
  *
- * <p>The code travels as {@code google.rpc.ErrorInfo} (reason = code, domain = {@value #DOMAIN}, metadata = details)
- * inside the standard {@code grpc-status-details-bin} trailer, so that clients in any language need no text matching.
+ * <p>The code is sent as {@code google.rpc.ErrorInfo} (reason = code, domain = {@value #DOMAIN}, metadata = details) in
+ * the standard {@code grpc-status-details-bin} trailer, so that clients in any language need not parse messages.
  */
 public final class GrpcErrors {
     /** Domain of every {@code ErrorInfo} of Store. */
@@ -28,7 +28,7 @@ public final class GrpcErrors {
 
     private GrpcErrors() {}
 
-    /** The gRPC form of any failure; what is not a {@link StoreException} becomes {@link ErrorCode#INTERNAL}. */
+    /** Converts a failure to a gRPC status. An unexpected exception becomes {@link ErrorCode#INTERNAL}. */
     public static StatusRuntimeException toGrpc(Throwable failure) {
         Throwable cause = unwrap(failure);
         if (cause instanceof StatusRuntimeException status) {
@@ -55,7 +55,7 @@ public final class GrpcErrors {
                 .asRuntimeException(trailers);
     }
 
-    /** The Store form of any failure of a call. */
+    /** Converts any failure of a call to a {@link StoreException}. */
     public static StoreException fromGrpc(Throwable failure) {
         Throwable cause = unwrap(failure);
         if (cause instanceof StoreException store) {
@@ -70,7 +70,7 @@ public final class GrpcErrors {
         return new StoreException(ErrorCode.INTERNAL, "internal error: " + cause, Map.of(), cause);
     }
 
-    /** The Store form of a status with its trailers. */
+    /** Converts a gRPC status and its trailers to a {@link StoreException}. */
     public static StoreException fromStatus(Status status, @Nullable Metadata trailers, @Nullable Throwable cause) {
         ErrorInfo info = errorInfo(trailers);
         String message = status.getDescription() == null ? status.getCode().name() : status.getDescription();
@@ -84,7 +84,7 @@ public final class GrpcErrors {
         return new StoreException(plainCode(status), message, Map.of(), cause);
     }
 
-    /** The failure itself, without the wrappers that futures put around it. */
+    /** Returns the cause of a failure, without the wrapper exceptions of futures. */
     public static Throwable unwrap(Throwable failure) {
         Throwable cause = failure;
         while ((cause instanceof CompletionException || cause instanceof ExecutionException)
@@ -94,7 +94,7 @@ public final class GrpcErrors {
         return cause;
     }
 
-    /** What a status means that did not come from Store's own code but from gRPC itself. */
+    /** Maps a status that gRPC itself produced, and that therefore has no {@code ErrorInfo}. */
     private static ErrorCode plainCode(Status status) {
         return switch (status.getCode()) {
             case INVALID_ARGUMENT -> ErrorCode.INVALID_ARGUMENT;

@@ -4,7 +4,9 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The one exception type of Store: an {@link ErrorCode}, a message for people, and details for programs. */
+/**
+ * The only exception type of Store. It has an {@link ErrorCode}, a human-readable message and machine-readable details.
+ */
 public final class StoreException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -16,7 +18,7 @@ public final class StoreException extends RuntimeException {
     }
 
     public StoreException(ErrorCode code, String message, Map<String, String> details, @Nullable Throwable cause) {
-        // No stack trace without a cause: these are answers, thrown by the thousand under load.
+        // No stack trace without a cause: these are ordinary error responses, thrown by the thousand under load.
         super(Objects.requireNonNull(message, "message"), cause, true, cause != null);
         this.code = Objects.requireNonNull(code, "code");
         this.details = Map.copyOf(details);
@@ -32,7 +34,7 @@ public final class StoreException extends RuntimeException {
         return details == null ? Map.of() : details;
     }
 
-    /** Begins, after the name of the class, with the code, which the message for people does not have. */
+    /** Includes the error code, which is not part of the message. */
     @Override
     @SuppressWarnings("OverrideThrowableToString")
     public String toString() {

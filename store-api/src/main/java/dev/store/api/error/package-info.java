@@ -1,4 +1,4 @@
-/** Errors: one enum, one exception, and their gRPC form. */
+/** Error codes, the exception that carries them, and their conversion to and from gRPC status. */
 @NullMarked
 package dev.store.api.error;
 
