@@ -21,13 +21,11 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /** A streamed range that goes on after the last key it gave when a member fails, or holds it no longer. */
 final class RangeStream implements EntryStream {
-    private static final long FIRST_BACKOFF_NANOS = 25_000_000L;
-    private static final long LONGEST_BACKOFF_NANOS = 500_000_000L;
+    private static final Backoff BACKOFF = new Backoff(25_000_000L, 500_000_000L);
 
     private final Scope scope;
     private final Range range;
@@ -187,9 +185,7 @@ final class RangeStream implements EntryStream {
             }
             pull.last = error;
         }
-        long longest = Math.min(LONGEST_BACKOFF_NANOS, FIRST_BACKOFF_NANOS << Math.min(10, failures));
-        long pause = longest / 2 + ThreadLocalRandom.current().nextLong(longest / 2 + 1);
-        scope.connection.timer().after(pause, this::open);
+        scope.connection.timer().after(BACKOFF.pauseNanos(failures), this::open);
     }
 
     /** Ends the stream and answers whoever waits, off the lock. */

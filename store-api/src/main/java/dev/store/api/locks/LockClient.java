@@ -3,6 +3,7 @@ package dev.store.api.locks;
 import dev.store.api.Internal;
 import dev.store.api.client.Bytes;
 import dev.store.api.client.Calls;
+import dev.store.api.client.LeaseClient;
 import dev.store.api.client.StoreClient;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
@@ -37,7 +38,7 @@ import java.util.function.Consumer;
 public final class LockClient {
     private static final AtomicLong NUMBERS = new AtomicLong();
 
-    private final StoreClient store;
+    private final LeaseClient leaseClient;
     private final Calls calls;
     private final Places places;
     private final Map<Duration, SharedLease> leases = new ConcurrentHashMap<>();
@@ -45,7 +46,7 @@ public final class LockClient {
     /** Made by {@link StoreClient#locks}. */
     @Internal
     public LockClient(StoreClient store) {
-        this.store = store;
+        this.leaseClient = store.leases();
         this.calls = store.calls();
         this.places = new Places(calls);
     }
@@ -81,7 +82,7 @@ public final class LockClient {
     }
 
     private SharedLease lease(Duration ttl) {
-        return leases.computeIfAbsent(ttl, same -> new SharedLease(store, same));
+        return leases.computeIfAbsent(ttl, same -> new SharedLease(leaseClient, calls, same));
     }
 
     /**

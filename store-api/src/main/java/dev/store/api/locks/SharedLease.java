@@ -2,7 +2,8 @@ package dev.store.api.locks;
 
 import dev.store.api.Limits;
 import dev.store.api.client.Lease;
-import dev.store.api.client.StoreClient;
+import dev.store.api.client.Calls;
+import dev.store.api.client.LeaseClient;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import java.time.Duration;
@@ -22,7 +23,8 @@ final class SharedLease {
     /** A lock attaches two keys to its lease. The rest of the lease's limit is slack for concurrent requests. */
     private static final int USERS_MAX = Limits.LEASE_KEYS * 2 / 5;
 
-    private final StoreClient store;
+    private final LeaseClient leases;
+    private final Calls calls;
     private final Duration ttl;
     private @Nullable CompletableFuture<Lease> lease;
     private final Map<Long, Set<Consumer<StoreException>>> listeners = new HashMap<>();
@@ -31,8 +33,9 @@ final class SharedLease {
     private int users;
     private long uses;
 
-    SharedLease(StoreClient store, Duration ttl) {
-        this.store = store;
+    SharedLease(LeaseClient leases, Calls calls, Duration ttl) {
+        this.leases = leases;
+        this.calls = calls;
         this.ttl = ttl;
     }
 
@@ -42,7 +45,7 @@ final class SharedLease {
             return this;
         }
         if (overflow == null) {
-            overflow = new SharedLease(store, ttl);
+            overflow = new SharedLease(leases, calls, ttl);
         }
         return overflow.withRoom();
     }
@@ -54,7 +57,7 @@ final class SharedLease {
         CompletableFuture<Lease> present = lease;
         if (present == null || present.isCompletedExceptionally() || isLost(present)) {
             losses.clear();
-            present = store.leases().open(ttl).thenApply(opened -> {
+            present = leases.open(ttl).thenApply(opened -> {
                 follow(opened);
                 return opened;
             });
@@ -71,7 +74,7 @@ final class SharedLease {
         users--;
         long seen = uses;
         if (users == 0) {
-            var unused = store.calls().after(ttl, () -> endIfUnused(seen));
+            var unused = calls.after(ttl, () -> endIfUnused(seen));
         }
     }
 
