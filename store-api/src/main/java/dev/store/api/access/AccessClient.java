@@ -21,7 +21,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Who there is, and what each may do. Thread-safe.
+ * The API for authentication and role-based access control (RBAC): users, roles, tokens and quotas. Thread-safe.
  *
  * <pre>{@code
  * AccessClient access = store.access();
@@ -33,21 +33,21 @@ import java.util.concurrent.CompletableFuture;
 public final class AccessClient {
     private final Calls calls;
 
-    /** Made by {@link dev.store.api.client.StoreClient#access}. */
+    /** Use {@link dev.store.api.client.StoreClient#access}. */
     @Internal
     public AccessClient(Calls calls) {
         this.calls = calls;
     }
 
     /**
-     * Exchanges a password for a token that lives for 12 hours. A client that is to log in by itself is built with
+     * Exchanges a password for a token that is valid for 12 hours. For a client that logs in automatically, use
      * {@link dev.store.api.client.StoreClientBuilder#login}.
      */
     public CompletableFuture<LoginToken> login(String user, String password) {
         return login(user, password, Duration.ZERO);
     }
 
-    /** The same for a token that lives from 1 minute to 30 days. */
+    /** Exchanges a password for a token with the given lifetime, 1 minute to 30 days. */
     public CompletableFuture<LoginToken> login(String user, String password, Duration life) {
         LoginRequest request = LoginRequest.newBuilder()
                 .setUser(user)
@@ -58,7 +58,7 @@ public final class AccessClient {
                 .thenApply(LoginToken::of);
     }
 
-    /** Gives a user another password, for whoever knows the present one, and ends all its logins. */
+    /** Changes a user's password, given the current one, and revokes all of the user's login tokens. */
     public CompletableFuture<Void> changePassword(String user, String password, String next) {
         ChangePasswordRequest request = ChangePasswordRequest.newBuilder()
                 .setUser(user)
@@ -69,20 +69,20 @@ public final class AccessClient {
                 .thenApply(response -> null);
     }
 
-    /** Ends the token that this client uses, if it came from a login. */
+    /** Revokes the token that this client uses, if it came from a login. */
     public CompletableFuture<Void> logout() {
         return calls.once(AccessGrpc.getLogoutMethod(), LogoutRequest.getDefaultInstance(), LogoutResponse::getHeader)
                 .thenApply(response -> null);
     }
 
-    /** Who makes the calls of this client, and what it may do. */
+    /** Returns the identity and permissions of this client. */
     public CompletableFuture<Caller> whoAmI() {
         return calls.repeatable(
                         AccessGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance(), WhoAmIResponse::getHeader)
                 .thenApply(Caller::of);
     }
 
-    /** Whether somebody may do something, and by which grants. */
+    /** Checks whether a principal may perform an action, and returns the grants that allow it. */
     public CompletableFuture<Decision> check(Question question) {
         CheckAccessRequest.Builder request = CheckAccessRequest.newBuilder()
                 .setPrincipal(question.principal())
@@ -104,17 +104,17 @@ public final class AccessClient {
         return new Roles(calls);
     }
 
-    /** Tokens of services. */
+    /** Service tokens. */
     public ServiceTokens tokens() {
         return new ServiceTokens(calls);
     }
 
-    /** Namespaces, and how much each may have. */
+    /** Namespaces with their quotas and usage. */
     public Namespaces namespaces() {
         return new Namespaces(calls);
     }
 
-    /** Whether rights hold, and what was or would have been refused. */
+    /** Returns the enforcement mode, and the number of requests that were denied or would have been. */
     public CompletableFuture<Status> status() {
         return calls.repeatable(
                         AccessGrpc.getAccessStatusMethod(),
@@ -124,8 +124,8 @@ public final class AccessClient {
     }
 
     /**
-     * Has rights hold, be observed only, or neither; answers the revision from which that is so. Fails with LAST_ADMINISTRATOR if
-     * nobody could change it back.
+     * Sets the enforcement mode, and returns the revision at which it takes effect. Fails with LAST_ADMINISTRATOR if no
+     * administrator would be able to change the mode back.
      */
     public CompletableFuture<Long> mode(Mode mode) {
         return calls.once(

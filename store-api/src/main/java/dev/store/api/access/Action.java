@@ -2,15 +2,15 @@ package dev.store.api.access;
 
 import dev.store.api.v1.AccessAction;
 
-/** What a right allows. */
+/** The action that a permission allows. */
 public enum Action {
     /** Read, list, watch, resolve, subscribe. */
     READ(AccessAction.ACCESS_ACTION_READ),
     /** Put, delete, register, publish, lock. */
     WRITE(AccessAction.ACCESS_ACTION_WRITE),
-    /** Say how it is kept: policies, schemas, retention; members, snapshots, compaction. */
+    /** Administer policies, schemas and retention; for the cluster, members, snapshots and compaction. */
     MANAGE(AccessAction.ACCESS_ACTION_MANAGE),
-    /** One that this client is too old to know. */
+    /** An action that this client version does not know. */
     UNKNOWN(AccessAction.UNRECOGNIZED);
 
     private final AccessAction proto;

@@ -3,20 +3,21 @@ package dev.store.api.access;
 import dev.store.api.v1.Quota;
 
 /**
- * How much a namespace has, or may have; as a limit 0 stands for none.
+ * The quota or the current usage of a namespace. In a quota, 0 means unlimited.
  *
  * <pre>{@code
  * store.access().namespaces().limit("shop", Amounts.NONE.withKeys(100_000).withBytes(1L << 30)).join();
  * }</pre>
  *
- * @param keys keys and records: instances, versions of entries and places in locks are some records each
- * @param bytes of keys and values
- * @param leases of which each instance and lock has one
- * @param watches of keys, on each member
- * @param changesPerSecond through each member
+ * @param keys keys and internal records; a service instance, a configuration version and a position in a lock queue
+ *     each take a few records
+ * @param bytes bytes of keys and values
+ * @param leases leases, including those of service instances and locks; the locks of one client share a lease
+ * @param watches watches and subscriptions, on each member
+ * @param changesPerSecond writes per second through each member
  */
 public record Amounts(long keys, long bytes, long leases, long watches, long changesPerSecond) {
-    /** Nothing; as limits: none. */
+    /** All zero: no usage or, as a quota, unlimited. */
     public static final Amounts NONE = new Amounts(0, 0, 0, 0, 0);
 
     static Amounts of(Quota quota) {
@@ -34,27 +35,27 @@ public record Amounts(long keys, long bytes, long leases, long watches, long cha
                 .build();
     }
 
-    /** The same with other keys. */
+    /** Returns a copy with this number of keys. */
     public Amounts withKeys(long other) {
         return new Amounts(other, bytes, leases, watches, changesPerSecond);
     }
 
-    /** The same with other bytes. */
+    /** Returns a copy with this number of bytes. */
     public Amounts withBytes(long other) {
         return new Amounts(keys, other, leases, watches, changesPerSecond);
     }
 
-    /** The same with other leases. */
+    /** Returns a copy with this number of leases. */
     public Amounts withLeases(long other) {
         return new Amounts(keys, bytes, other, watches, changesPerSecond);
     }
 
-    /** The same with other watches. */
+    /** Returns a copy with this number of watches. */
     public Amounts withWatches(long other) {
         return new Amounts(keys, bytes, leases, other, changesPerSecond);
     }
 
-    /** The same with other changes a second. */
+    /** Returns a copy with this write rate. */
     public Amounts withChangesPerSecond(long other) {
         return new Amounts(keys, bytes, leases, watches, other);
     }

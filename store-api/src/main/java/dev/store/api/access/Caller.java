@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who makes the calls of a client.
+ * The authenticated identity of a client, with its permissions.
  *
- * @param principal name of a user, or {@code token:NAME}; "anonymous" for who proves nothing
+ * @param principal a user name or {@code token:NAME}; "anonymous" without a credential
  * @param grants all grants of its roles
- * @param expiresAt when what it proves itself with expires; empty for never
+ * @param expiresAt when its credential expires; empty means never
  */
 public record Caller(String principal, List<String> roles, List<Grant> grants, Optional<Instant> expiresAt, Mode mode) {
     static Caller of(WhoAmIResponse response) {

@@ -4,10 +4,10 @@ import dev.store.api.v1.CheckAccessResponse;
 import java.util.List;
 
 /**
- * Whether something is allowed, and why.
+ * The result of a permission check.
  *
- * @param deciding the grants that allow it, together
- * @param reason what is missing; empty if it is allowed
+ * @param deciding the grants that together allow the action
+ * @param reason the missing permission; empty if the action is allowed
  */
 public record Decision(boolean allowed, List<RoleGrant> deciding, String reason) {
     /** A grant, and the role that it comes from. */

@@ -9,32 +9,32 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A right. All of it must fit what is to be done.
+ * A permission. It allows a request only if all of its components match the request.
  *
- * @param namespace a namespace; with {@code *} at its end, all that begin so; empty means "default"
- * @param actions at least one
- * @param names which names; empty means all
+ * @param namespace a namespace, or a namespace prefix followed by {@code *}; empty means "default"
+ * @param actions at least one action
+ * @param names the resource names that it covers; empty means all
  */
 public record Grant(String namespace, Kind kind, Set<Action> actions, Optional<Keys> names) {
     public Grant {
         if (actions.isEmpty()) {
             throw new IllegalArgumentException("actions: none (expected: at least one)");
         }
-        // In the order of their definition, whatever set was given.
+        // Use declaration order, regardless of the given set's order.
         actions = Collections.unmodifiableSet(EnumSet.copyOf(actions));
     }
 
-    /** A right to everything of a kind in the namespace "default". */
+    /** Creates a permission on all resources of a type in the namespace "default". */
     public static Grant of(Kind kind, Action... actions) {
         return new Grant("", kind, Set.of(actions), Optional.empty());
     }
 
-    /** The same in another namespace; with {@code *} at its end, in all that begin so. */
+    /** Returns a copy for another namespace. A trailing {@code *} matches all namespaces with that prefix. */
     public Grant in(String other) {
         return new Grant(other, kind, actions, names);
     }
 
-    /** The same for some names only. */
+    /** Returns a copy that is restricted to these resource names. */
     public Grant on(Keys some) {
         return new Grant(namespace, kind, actions, Optional.of(some));
     }

@@ -2,21 +2,21 @@ package dev.store.api.access;
 
 import dev.store.api.v1.AccessKind;
 
-/** What a right is about. */
+/** The type of resource that a permission applies to. */
 public enum Kind {
-    /** Keys that users put, with leases and watches; named by the keys. */
+    /** The key-value API, including leases and watches. The resource names are keys. */
     KEYS(AccessKind.ACCESS_KIND_KEYS),
-    /** Services and their instances; named as the services. */
+    /** Services and their instances. The resource names are service names. */
     SERVICES(AccessKind.ACCESS_KIND_SERVICES),
-    /** Configuration entries; named GROUP/NAME. */
+    /** Configuration entries. The resource names have the form GROUP/NAME. */
     CONFIGURATION(AccessKind.ACCESS_KIND_CONFIGURATION),
-    /** Locks, semaphores, elections, barriers and latches; named as they are. */
+    /** Locks, semaphores, elections, barriers and latches, identified by their names. */
     LOCKS(AccessKind.ACCESS_KIND_LOCKS),
-    /** Members, snapshots, compaction, figures; without names and namespaces. */
+    /** Members, snapshots, compaction and metrics. Cluster-wide: has no resource names and no namespace. */
     CLUSTER(AccessKind.ACCESS_KIND_CLUSTER),
-    /** Users, roles, tokens, limits of namespaces; without names and namespaces. */
+    /** Users, roles, tokens and quotas. Cluster-wide: has no resource names and no namespace. */
     ACCESS(AccessKind.ACCESS_KIND_ACCESS),
-    /** One that this client is too old to know. */
+    /** A resource type that this client version does not know. */
     UNKNOWN(AccessKind.UNRECOGNIZED);
 
     private final AccessKind proto;

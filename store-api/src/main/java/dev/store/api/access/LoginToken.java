@@ -4,16 +4,16 @@ import dev.store.api.v1.LoginResponse;
 import java.time.Instant;
 
 /**
- * What a password was exchanged for.
+ * The token that a login returns.
  *
- * @param token what calls prove themselves with
+ * @param token the bearer token that authenticates calls
  */
 public record LoginToken(String token, Instant expiresAt) {
     static LoginToken of(LoginResponse response) {
         return new LoginToken(response.getToken(), Instant.ofEpochMilli(response.getExpiresAtMs()));
     }
 
-    /** Without the token. */
+    /** Omits the token. */
     @Override
     public String toString() {
         return "until " + expiresAt;

@@ -2,15 +2,15 @@ package dev.store.api.access;
 
 import dev.store.api.v1.AccessMode;
 
-/** Whether rights hold. */
+/** The enforcement mode of access control. */
 public enum Mode {
-    /** Everybody may do everything. */
+    /** Every request is allowed. */
     OFF(AccessMode.ACCESS_MODE_OFF),
-    /** The same, but what rights would refuse is logged and counted. */
+    /** Every request is allowed, but requests that would be denied are logged and counted. */
     OBSERVE(AccessMode.ACCESS_MODE_OBSERVE),
-    /** Rights hold. */
+    /** Access control is enforced. */
     ENFORCE(AccessMode.ACCESS_MODE_ENFORCE),
-    /** One that this client is too old to know. */
+    /** A mode that this client version does not know. */
     UNKNOWN(AccessMode.UNRECOGNIZED);
 
     private final AccessMode proto;

@@ -3,11 +3,11 @@ package dev.store.api.access;
 import dev.store.api.v1.NamespaceUse;
 
 /**
- * A namespace.
+ * A namespace with its quota and usage.
  *
  * @param name its name
- * @param limits what it may have
- * @param used what it has
+ * @param limits its quota
+ * @param used its current usage
  */
 public record Namespace(String name, Amounts limits, Amounts used) {
     static Namespace of(NamespaceUse use) {

@@ -9,7 +9,7 @@ import dev.store.api.v1.SetQuotaResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Namespaces and how much each may have. Past a limit, calls that need more fail with QUOTA_EXCEEDED or QUOTA_RATE. */
+/** Manages the quotas of namespaces. Over quota, calls that add usage fail with QUOTA_EXCEEDED or QUOTA_RATE. */
 public final class Namespaces {
     private final Calls calls;
 
@@ -17,12 +17,12 @@ public final class Namespaces {
         this.calls = calls;
     }
 
-    /** All namespaces that hold something or have limits, in order of name; it has to go over all keys. */
+    /** Lists all namespaces that contain data or have a quota, sorted by name. This scans all keys. */
     public CompletableFuture<List<Namespace>> list() {
         return list(true);
     }
 
-    /** Those with limits, in order of name. */
+    /** Lists the namespaces that have a quota, sorted by name. */
     public CompletableFuture<List<Namespace>> limited() {
         return list(false);
     }
@@ -36,7 +36,7 @@ public final class Namespaces {
                         response.getNamespacesList().stream().map(Namespace::of).toList());
     }
 
-    /** Limits a namespace, in place of the limits that it had; answers the revision from which that holds. */
+    /** Replaces the quota of a namespace, and returns the revision at which it takes effect. */
     public CompletableFuture<Long> limit(String namespace, Amounts limits) {
         SetQuotaRequest request = SetQuotaRequest.newBuilder()
                 .setNamespace(namespace)

@@ -4,23 +4,23 @@ import dev.store.api.client.Keys;
 import java.util.Optional;
 
 /**
- * Whether somebody may do something in the namespace of the client.
+ * A permission check: whether a principal may perform an action in the client's namespace.
  *
- * @param principal name of a user, or {@code token:NAME}; empty for the caller
- * @param names which names, all of which must be allowed; empty means all names
+ * @param principal a user name or {@code token:NAME}; empty for the caller
+ * @param names the resource names, all of which must be allowed; empty means all names
  */
 public record Question(String principal, Action action, Kind kind, Optional<Keys> names) {
-    /** Whether the caller may do it to everything of the kind. */
+    /** Checks whether the caller may perform the action on all resources of the type. */
     public static Question may(Action action, Kind kind) {
         return new Question("", action, kind, Optional.empty());
     }
 
-    /** The same about somebody else. */
+    /** Returns a copy that checks another principal. */
     public Question by(String other) {
         return new Question(other, action, kind, names);
     }
 
-    /** The same for some names only. */
+    /** Returns a copy that checks only these resource names. */
     public Question on(Keys some) {
         return new Question(principal, action, kind, Optional.of(some));
     }

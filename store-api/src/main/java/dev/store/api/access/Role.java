@@ -4,9 +4,9 @@ import dev.store.api.v1.AccessRole;
 import java.util.List;
 
 /**
- * A role: grants under a name, which users and tokens have together.
+ * A role: a named set of grants that can be assigned to users and tokens.
  *
- * @param builtIn whether it is one of those that every cluster has, which cannot be changed
+ * @param builtIn whether the role is built in, and therefore cannot be changed
  */
 public record Role(String name, List<Grant> grants, boolean builtIn) {
     static Role of(AccessRole role) {

@@ -11,7 +11,10 @@ import dev.store.api.v1.ListRolesResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The roles of the cluster. A change whose outcome is not known is not sent again: look at {@link #list} first. */
+/**
+ * Manages the roles of the cluster. A write with an unknown outcome is not retried; check {@link #list} before you
+ * repeat it.
+ */
 public final class Roles {
     private final Calls calls;
 
@@ -19,7 +22,7 @@ public final class Roles {
         this.calls = calls;
     }
 
-    /** All roles in order of name, the built-in ones first. */
+    /** Lists all roles: the built-in ones first, then sorted by name. */
     public CompletableFuture<List<Role>> list() {
         return calls.repeatable(
                         AccessGrpc.getListRolesMethod(),
@@ -29,7 +32,7 @@ public final class Roles {
                         response.getRolesList().stream().map(Role::of).toList());
     }
 
-    /** Creates a role. Fails with ROLE_EXISTS if there is one. */
+    /** Creates a role. Fails with ROLE_EXISTS if the name is taken. */
     public CompletableFuture<Role> create(String name, Grant... grants) {
         return change(
                 ChangeRoleRequest.newBuilder().setName(name).setCreate(true).addAllAddGrants(Grant.toProto(grants)));
@@ -40,12 +43,12 @@ public final class Roles {
         return change(ChangeRoleRequest.newBuilder().setName(name).addAllAddGrants(Grant.toProto(grants)));
     }
 
-    /** Takes grants from a role, each exactly as it was given. */
+    /** Removes grants from a role. Each must be identical to a grant that was added. */
     public CompletableFuture<Role> revoke(String name, Grant... grants) {
         return change(ChangeRoleRequest.newBuilder().setName(name).addAllRemoveGrants(Grant.toProto(grants)));
     }
 
-    /** Deletes a role, and takes it from everybody who has it; answers the revision from which that holds. */
+    /** Deletes a role, and removes it from all users and tokens. Returns the revision at which this takes effect. */
     public CompletableFuture<Long> delete(String name) {
         return calls.once(
                         AccessGrpc.getDeleteRoleMethod(),

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A token of a service, without its secret.
+ * A service token, without its secret.
  *
- * @param name what it is for; it acts as {@code token:NAME}
- * @param expiresAt empty for never
- * @param createdBy who made it
+ * @param name its name; it authenticates as the principal {@code token:NAME}
+ * @param expiresAt when it expires; empty means never
+ * @param createdBy the principal that created it
  */
 public record ServiceToken(
         String name, List<String> roles, Optional<Instant> expiresAt, Instant createdAt, String createdBy) {

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The tokens of services. A change whose outcome is not known is not sent again: look at {@link #list} first. */
+/** Manages service tokens. A write with an unknown outcome is not retried; check {@link #list} before you repeat it. */
 public final class ServiceTokens {
     private final Calls calls;
 
@@ -20,7 +20,7 @@ public final class ServiceTokens {
         this.calls = calls;
     }
 
-    /** All tokens in order of name, without their secrets. */
+    /** Lists all tokens, sorted by name, without their secrets. */
     public CompletableFuture<List<ServiceToken>> list() {
         return calls.repeatable(
                         AccessGrpc.getListTokensMethod(),
@@ -30,12 +30,12 @@ public final class ServiceTokens {
                         response.getTokensList().stream().map(ServiceToken::of).toList());
     }
 
-    /** Makes a token that never expires. Fails with TOKEN_EXISTS if there is one of this name. */
+    /** Creates a token that never expires. Fails with TOKEN_EXISTS if the name is taken. */
     public CompletableFuture<NewToken> create(String name, String... roles) {
         return create(name, Duration.ZERO, roles);
     }
 
-    /** Makes a token that lives for some time. */
+    /** Creates a token with the given lifetime. */
     public CompletableFuture<NewToken> create(String name, Duration life, String... roles) {
         CreateTokenRequest request = CreateTokenRequest.newBuilder()
                 .setName(name)
@@ -46,7 +46,7 @@ public final class ServiceTokens {
                 .thenApply(NewToken::of);
     }
 
-    /** Revokes a token; answers the revision from which that holds. */
+    /** Revokes a token, and returns the revision at which this takes effect. */
     public CompletableFuture<Long> revoke(String name) {
         return calls.once(
                         AccessGrpc.getRevokeTokenMethod(),

@@ -3,10 +3,10 @@ package dev.store.api.access;
 import dev.store.api.v1.AccessStatusResponse;
 
 /**
- * How one member holds it with rights.
+ * The access control status of one member.
  *
- * @param refused calls that it refused, or would have refused, since it started
- * @param tls whether calls are encrypted: "off", "accept", "prefer" or "require"
+ * @param refused the number of requests that it has denied, or would have denied, since it started
+ * @param tls its TLS mode: "off", "accept", "prefer" or "require"
  */
 public record Status(Mode mode, long refused, String tls, int users, int tokens) {
     static Status of(AccessStatusResponse response) {

@@ -3,7 +3,7 @@ package dev.store.api.access;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Times in messages, where 0 means never. */
+/** Converts expiry timestamps of protobuf messages, in which 0 means never. */
 final class Times {
     private Times() {}
 

@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A user, without anything secret.
+ * A user, without any secrets.
  *
- * @param roles names of its roles, in order
- * @param hasPassword whether it can log in with a password
+ * @param roles names of the user's roles, in order
+ * @param hasPassword whether the user can log in with a password
  */
 public record User(String name, List<String> roles, boolean hasPassword, Instant createdAt, Instant modifiedAt) {
     static User of(AccessUser user) {

@@ -11,7 +11,10 @@ import dev.store.api.v1.ListUsersResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The users of the cluster. A change whose outcome is not known is not sent again: look at {@link #list} first. */
+/**
+ * Manages the users of the cluster. A write with an unknown outcome is not retried; check {@link #list} before you
+ * repeat it.
+ */
 public final class Users {
     private final Calls calls;
 
@@ -19,7 +22,7 @@ public final class Users {
         this.calls = calls;
     }
 
-    /** All users, in order of name. */
+    /** Lists all users, sorted by name. */
     public CompletableFuture<List<User>> list() {
         return calls.repeatable(
                         AccessGrpc.getListUsersMethod(),
@@ -29,7 +32,7 @@ public final class Users {
                         response.getUsersList().stream().map(User::of).toList());
     }
 
-    /** Creates a user who logs in with a password of 8 to 1,024 bytes. Fails with USER_EXISTS if there is one. */
+    /** Creates a user with a password of 8 to 1,024 bytes. Fails with USER_EXISTS if the name is taken. */
     public CompletableFuture<User> create(String name, String password, String... roles) {
         return change(ChangeUserRequest.newBuilder()
                 .setName(name)
@@ -38,7 +41,7 @@ public final class Users {
                 .addAllAddRoles(List.of(roles)));
     }
 
-    /** Creates a user without a password, who comes by certificate or by the token of an issuer. */
+    /** Creates a user who authenticates with a certificate or an identity provider's token instead of a password. */
     public CompletableFuture<User> createWithoutPassword(String name, String... roles) {
         return change(ChangeUserRequest.newBuilder()
                 .setName(name)
@@ -47,27 +50,27 @@ public final class Users {
                 .addAllAddRoles(List.of(roles)));
     }
 
-    /** Gives a user another password, which ends its logins. */
+    /** Changes a user's password and revokes the user's login tokens. */
     public CompletableFuture<User> changePassword(String name, String password) {
         return change(ChangeUserRequest.newBuilder().setName(name).setPassword(password));
     }
 
-    /** Takes the password away, which ends the user's logins. */
+    /** Removes a user's password and revokes the user's login tokens. */
     public CompletableFuture<User> removePassword(String name) {
         return change(ChangeUserRequest.newBuilder().setName(name).setNoPassword(true));
     }
 
-    /** Gives roles to a user. */
+    /** Assigns roles to a user. */
     public CompletableFuture<User> grant(String name, String... roles) {
         return change(ChangeUserRequest.newBuilder().setName(name).addAllAddRoles(List.of(roles)));
     }
 
-    /** Takes roles from a user. */
+    /** Removes roles from a user. */
     public CompletableFuture<User> revoke(String name, String... roles) {
         return change(ChangeUserRequest.newBuilder().setName(name).addAllRemoveRoles(List.of(roles)));
     }
 
-    /** Deletes a user, whose logins end with it; answers the revision from which that holds. */
+    /** Deletes a user and revokes the user's login tokens. Returns the revision at which this takes effect. */
     public CompletableFuture<Long> delete(String name) {
         return calls.once(
                         AccessGrpc.getDeleteUserMethod(),

@@ -1,4 +1,4 @@
-/** Users, roles, grants and tokens: who there is, and what each may do. */
+/** The client for authentication and role-based access control (RBAC): users, roles, grants, tokens and quotas. */
 @NullMarked
 package dev.store.api.access;
 

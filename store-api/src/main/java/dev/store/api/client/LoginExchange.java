@@ -9,9 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Sends a user's password to a member, over the connections that the client has anyway. */
+/** Sends the login request to a member, over the client's existing connections. */
 final class LoginExchange implements Supplier<CompletableFuture<LoginResponse>> {
-    /** Passwords are made to take time, on a busy member seconds; calls wait no longer than they may all the same. */
+    /**
+     * Password hashing is deliberately slow, and takes seconds on a busy member. Each call still has its own timeout.
+     */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final LoginRequest request;
@@ -22,7 +24,7 @@ final class LoginExchange implements Supplier<CompletableFuture<LoginResponse>> 
                 LoginRequest.newBuilder().setUser(user).setPassword(password).build();
     }
 
-    /** The client's connections, which are made after what proves their calls. */
+    /** Sets the client's connections. They are created after this object, because they use it to authenticate. */
     void over(Scope connections) {
         scope = connections.with(connections.settings.withTimeout(PATIENCE));
     }

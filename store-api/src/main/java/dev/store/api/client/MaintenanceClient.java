@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** State of single members, comparison of members, and backup. */
+/** The maintenance API: the status of a member, hashes for comparing members, and backups. */
 public final class MaintenanceClient {
     private final Scope scope;
 
@@ -21,17 +21,17 @@ public final class MaintenanceClient {
         this.scope = scope;
     }
 
-    /** Calls may take this long: more than 0, at most 5 minutes. 5 s if not set. */
+    /** Returns a view with this timeout per call: more than 0, at most 5 minutes. The default is 5 s. */
     public MaintenanceClient timeout(Duration timeout) {
         return new MaintenanceClient(scope.with(scope.settings.withTimeout(timeout)));
     }
 
-    /** State and figures of some member: the one that this client is talking to. */
+    /** Returns the status and metrics of the member that this client is currently using. */
     public CompletableFuture<MemberStatus> status() {
         return status(Retry.READ, null);
     }
 
-    /** State and figures of the member at {@code host:port}; it is asked once and nobody else is. */
+    /** Returns the status and metrics of the member at {@code host:port}, without retries or failover. */
     public CompletableFuture<MemberStatus> status(String endpoint) {
         return status(Retry.NEVER, scope.connection.endpoints().at(checked(endpoint)));
     }
@@ -74,26 +74,27 @@ public final class MaintenanceClient {
     }
 
     /**
-     * Writes a consistent copy of everything that was acknowledged to a new file, which appears only when it is
-     * complete and verified. Fails with {@link java.io.UncheckedIOException} if it cannot be written, and with a
-     * retryable error where no majority of the members runs: see {@link #staleSnapshot}.
+     * Writes a consistent snapshot with all acknowledged writes to a new file. The file appears only when it is
+     * complete and verified. Fails with {@link java.io.UncheckedIOException} if the file cannot be written, and with a
+     * retryable error if the cluster has no quorum; see {@link #staleSnapshot}.
      */
     public CompletableFuture<SnapshotReceipt> snapshot(Path target) {
         return snapshot(target, bytes -> {});
     }
 
     /**
-     * The same, telling progress.
+     * Like {@link #snapshot(Path)}, with progress reports.
      *
-     * @param progress told now and then how many bytes were written
+     * @param progress called periodically with the number of bytes written
      */
     public CompletableFuture<SnapshotReceipt> snapshot(Path target, LongConsumer progress) {
         return CompletableFuture.supplyAsync(() -> download(target, progress, false), scope.connection.workers());
     }
 
     /**
-     * The same where a majority is lost for good: a copy of what one member has, which may lack the last that was
-     * acknowledged. If a majority does run, it lacks nothing; the receipt tells which.
+     * Takes a snapshot even if the quorum is permanently lost. The snapshot is then one member's local state, and may
+     * lack the latest acknowledged writes. If there is a quorum, it is complete; see
+     * {@link SnapshotReceipt#maybeBehind}.
      */
     public CompletableFuture<SnapshotReceipt> staleSnapshot(Path target) {
         return CompletableFuture.supplyAsync(
@@ -117,7 +118,7 @@ public final class MaintenanceClient {
             try {
                 return new SnapshotDownload(endpoint, target, progress, mayBeBehind).run();
             } catch (StoreException e) {
-                // The only member is asked again too: with another token, say.
+                // Retry even if there is only one member, for example with a new token.
                 if (!e.code().retryable() || attempts >= Math.max(2, endpoints.size())) {
                     throw e;
                 }

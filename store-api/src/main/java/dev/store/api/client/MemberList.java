@@ -9,14 +9,14 @@ import java.util.Optional;
 /**
  * The members of the cluster.
  *
- * @param members in order of name
+ * @param members the members, sorted by name
  */
 public record MemberList(Header header, List<Item> members) implements Versioned {
     public MemberList {
         members = List.copyOf(members);
     }
 
-    /** The member that leads; empty if none answered that it does. */
+    /** The leader; empty if no member reported that it is the leader. */
     public Optional<Item> leader() {
         for (Item member : members) {
             if (member.role() == Role.LEADER) {
@@ -33,14 +33,14 @@ public record MemberList(Header header, List<Item> members) implements Versioned
      * @param name name, unique in the cluster
      * @param clientEndpoint {@code host:port} for clients
      * @param raftEndpoint {@code host:port} for other members
-     * @param role what it is in the Raft group
-     * @param reachable whether it answered; what follows is 0 or empty if not
+     * @param role its Raft role
+     * @param reachable whether it responded; if not, the state fields that follow are 0 or empty
      * @param appliedIndex last log index applied
-     * @param lagEntries log entries behind the leader's commit index
-     * @param revision revision reached
+     * @param lagEntries number of log entries by which it trails the leader's commit index
+     * @param revision its current revision
      * @param dbSizeBytes bytes of live data and history on disk
-     * @param version version of the program
-     * @param error why it did not answer; empty if it did
+     * @param version its server version
+     * @param error why it did not respond; empty if it did
      */
     public record Item(
             long id,

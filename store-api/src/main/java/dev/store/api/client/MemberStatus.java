@@ -7,19 +7,19 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * State and figures of one member.
+ * The status and metrics of one member.
  *
  * @param name name of the member
- * @param version version of the program
- * @param role what it is in the Raft group
+ * @param version its server version
+ * @param role its Raft role
  * @param leader name of the leader; empty if none is known
  * @param groupId id of the Raft group, a UUID
- * @param log Raft figures
- * @param storage storage figures
- * @param problems what is wrong, in words; empty if nothing is
- * @param watches watches open on this member
- * @param leases leases that exist
- * @param uptime since the process started
+ * @param log Raft log metrics
+ * @param storage storage metrics
+ * @param problems human-readable descriptions of current problems; empty if the member is healthy
+ * @param watches number of open watches on this member
+ * @param leases number of leases
+ * @param uptime time since the process started
  */
 public record MemberStatus(
         Header header,
@@ -40,15 +40,15 @@ public record MemberStatus(
     }
 
     /**
-     * Raft figures.
+     * Raft log metrics.
      *
      * @param committedIndex last index known to be committed
      * @param appliedIndex last index applied
      * @param firstIndex first index still in the log
      * @param lastIndex last index in the log
-     * @param logBytes bytes of the log on disk
+     * @param logBytes size of the log on disk
      * @param snapshotIndex index of the newest snapshot; -1 if there is none
-     * @param snapshotBytes bytes of the newest snapshot
+     * @param snapshotBytes size of the newest snapshot
      * @param snapshotAtMillis when the newest snapshot was taken, in ms since 1970; 0 if there is none
      */
     public record Log(
@@ -74,13 +74,14 @@ public record MemberStatus(
     }
 
     /**
-     * Storage figures.
+     * Storage metrics.
      *
-     * @param dbSizeBytes bytes on disk, including what waits for compaction
+     * @param dbSizeBytes size on disk, including data that is waiting for compaction
      * @param liveBytes estimated bytes of live data
-     * @param estimatedKeys estimated number of keys, with all namespaces
-     * @param compactRevision history before this revision is forgotten
-     * @param physicallyCompactedRevision forgotten versions up to this revision are removed from the files' live data
+     * @param estimatedKeys estimated number of keys in all namespaces
+     * @param compactRevision the history before this revision has been compacted
+     * @param physicallyCompactedRevision compacted versions up to this revision have been removed from the live data in
+     *     the member's files
      * @param stateHash rolling hash of everything applied, equal on all members at the same index
      */
     public record Storage(

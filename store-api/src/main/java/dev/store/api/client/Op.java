@@ -1,9 +1,9 @@
 package dev.store.api.client;
 
 /**
- * Something to do with keys: alone, through {@link KvClient}, or as an operation of a {@link Transaction}.
+ * A key-value operation. Run it on its own with {@link KvClient}, or as part of a {@link Transaction}.
  *
- * <p>Operations are immutable; each refining method returns a new one.
+ * <p>Operations are immutable; each method that sets an option returns a new one.
  */
 public sealed interface Op permits PutOp, DeleteOp, RangeOp, Transaction {
     /** Puts a key. */

@@ -1,4 +1,4 @@
 package dev.store.api.client;
 
-/** The answer to an {@link Op}: of the same kind as the operation. */
+/** The response to an {@link Op}. Its type corresponds to the type of the operation. */
 public sealed interface OpAnswer extends Versioned permits PutAnswer, DeleteAnswer, RangeAnswer, TxnAnswer {}

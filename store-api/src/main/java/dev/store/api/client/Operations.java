@@ -13,19 +13,19 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbers the mutations of one client and remembers which are under way (after RIFL, SOSP 2015).
+ * Assigns sequence numbers to the writes of one client, and tracks which are in flight (after RIFL, SOSP 2015).
  *
- * <p>The members keep the answers of at most {@link Limits#OPERATIONS_PER_CLIENT} operations of a client, from the lowest
- * under way on. So the distance between the lowest under way and the next number never grows beyond that; mutations that
- * would widen it wait in a queue of the same length, and fail when that is full.
+ * <p>The members keep at most {@link Limits#OPERATIONS_PER_CLIENT} responses per client, starting at the lowest number
+ * in flight. The window from that number to the next one therefore never exceeds the limit. Further writes wait in a
+ * queue of the same length, and fail if it is full.
  */
 final class Operations {
-    /** A mutation that waits for its number. */
+    /** A write that waits for its sequence number. */
     interface Waiter {
-        /** It has one now. Called without locks held. */
+        /** Receives the operation id. Called without locks held. */
         void numbered(OperationId operation);
 
-        /** It gets none, because the client was closed. */
+        /** Called instead if the client was closed. */
         void refused();
     }
 
@@ -48,7 +48,7 @@ final class Operations {
         this.done = new BitSet(window);
     }
 
-    /** Numbers a mutation now or later; false if the queue is full. */
+    /** Assigns a sequence number to a write, now or later. Returns false if the queue is full. */
     boolean begin(Waiter waiter) {
         OperationId operation;
         synchronized (this) {
@@ -73,12 +73,12 @@ final class Operations {
         return true;
     }
 
-    /** Takes a waiting mutation out of the queue; false if it does not wait any more. */
+    /** Removes a waiting write from the queue. Returns false if it is no longer waiting. */
     synchronized boolean withdraw(Waiter waiter) {
         return queue.remove(waiter);
     }
 
-    /** The client has the answer of this operation, or will not ask for it again. */
+    /** Marks an operation as finished: the client has its response, or will not retry it. */
     void end(OperationId operation) {
         synchronized (this) {
             done.set(slot(operation.getSequence()));
@@ -91,7 +91,7 @@ final class Operations {
             }
             draining = true;
         }
-        // A loop, not recursion: a mutation may end while it is being started here.
+        // A loop instead of recursion, because a write may finish while it is being started here.
         for (; ; ) {
             Waiter waiter;
             OperationId number;
@@ -134,8 +134,9 @@ final class Operations {
     }
 
     /**
-     * A random number other than 0. Two clients with the same one would get each other's answers, so it comes from the
-     * system's generator, read directly where possible: loading {@link SecureRandom} takes long in a one-shot command.
+     * Returns a random client id other than 0. Two clients with the same id would get each other's responses, so it
+     * comes from the operating system's generator. That is read directly where possible, because loading
+     * {@link SecureRandom} is slow for a short-lived process.
      */
     private static long randomId() {
         long id = 0;
@@ -145,7 +146,7 @@ final class Operations {
                 id = ByteBuffer.wrap(bytes).getLong();
             }
         } catch (IOException e) {
-            id = 0; // Not on this system.
+            id = 0; // Not available on this system.
         }
         while (id == 0) {
             id = new SecureRandom().nextLong();

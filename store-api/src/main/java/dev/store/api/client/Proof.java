@@ -2,22 +2,22 @@ package dev.store.api.client;
 
 import dev.store.api.error.StoreException;
 
-/** Where the token comes from that calls prove themselves with. Thread-safe. */
+/** The source of the bearer token that authenticates calls. Thread-safe. */
 interface Proof {
-    /** Gets a token, or the reason why there is none. */
+    /** A callback that receives a token, or the reason why there is none. */
     interface Taker {
         void token(String token);
 
         void none(StoreException why);
     }
 
-    /** Tells the taker, at once if the token is known. */
+    /** Passes a token to the callback, immediately if one is available. */
     void give(Taker taker);
 
-    /** Whether there is, or can be got, another token than the one that a member has just refused. */
+    /** Whether a different token is available, or can be obtained, after a member has rejected this one. */
     boolean replaces(String refused);
 
-    /** Gives the same token always. */
+    /** Returns a source of one fixed token. */
     static Proof fixed(String token) {
         return new Proof() {
             @Override

@@ -19,8 +19,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the client's token with every call and stream. A token that was refused although there is a better one is told as an
- * error after which everything tries again, as it does when a member is not ready.
+ * A gRPC interceptor that adds the client's bearer token to every call and stream. If a member rejects the token and a
+ * newer one is available, it reports NOT_READY instead, so that the normal retry logic sends the call again.
  */
 final class Proving implements ClientInterceptor {
     private static final Metadata.Key<String> AUTHORIZATION =
@@ -61,10 +61,10 @@ final class Proving implements ClientInterceptor {
 
     private static StatusRuntimeException anotherToken() {
         return GrpcErrors.toGrpc(new StoreException(
-                ErrorCode.NOT_READY, "token: refused, though it should not have expired; the client gets another one"));
+                ErrorCode.NOT_READY, "token: rejected before its expiry time; the client is obtaining a new one"));
     }
 
-    /** The token of one call. */
+    /** The credentials of one call, which remember the token that was sent. */
     private final class Sent extends CallCredentials {
         private volatile @Nullable String token;
 

@@ -4,10 +4,10 @@ import dev.store.api.v1.PutResult;
 import java.util.Optional;
 
 /**
- * The answer to a put.
+ * The response to a put.
  *
- * @param previous the entry before the put, if it was asked for and there was one
- * @param key the whole key of a sequential put; empty for others
+ * @param previous the previous entry, if it was requested and the key existed
+ * @param key the complete key of a sequential put; empty for other puts
  */
 public record PutAnswer(Header header, Optional<Entry> previous, Bytes key) implements OpAnswer {
     static PutAnswer of(Header header, PutResult result) {

@@ -4,7 +4,7 @@ import dev.store.api.v1.LockGuard;
 import dev.store.api.v1.Put;
 import java.util.Objects;
 
-/** A put of one key. Made by {@link Op#put}; immutable. */
+/** A put of one key. Created by {@link Op#put}; immutable. */
 public final class PutOp implements Op {
     private final Put put;
 
@@ -19,35 +19,38 @@ public final class PutOp implements Op {
                 .build());
     }
 
-    /** Attaches the key to a lease, with which it ends; 0 detaches it, which is the default. */
+    /** Attaches the key to a lease, so that it is deleted with the lease. The default, 0, detaches it. */
     public PutOp lease(long leaseId) {
         return new PutOp(put.toBuilder().setLeaseId(leaseId).build());
     }
 
-    /** Also answers with the entry as it was before. */
+    /** Also returns the previous entry. */
     public PutOp returnPrevious() {
         return new PutOp(put.toBuilder().setReturnPrevious(true).build());
     }
 
-    /** Keeps the present value, which must be given as {@link Bytes#EMPTY}, and changes only the lease. */
+    /** Keeps the current value and changes only the lease. Pass {@link Bytes#EMPTY} as the value. */
     public PutOp keepValue() {
         return new PutOp(put.toBuilder().setKeepValue(true).build());
     }
 
-    /** Keeps the present lease and changes only the value. */
+    /** Keeps the current lease and changes only the value. */
     public PutOp keepLease() {
         return new PutOp(put.toBuilder().setKeepLease(true).build());
     }
 
     /**
-     * Appends the revision of the transaction to the key, as 8 bytes, most significant first: keys of one prefix then sort in
-     * the order in which they were put. The answer has the whole key.
+     * Appends the transaction's revision to the key, as 8 big-endian bytes, so that keys with the same prefix sort in
+     * creation order. The response has the complete key.
      */
     public PutOp sequential() {
         return new PutOp(put.toBuilder().setAppendRevision(true).build());
     }
 
-    /** Demands that a lock is still held under this token; else LOCK_NOT_HELD, and nothing is changed. At most 16. */
+    /**
+     * Requires that this fencing token still holds the lock. Otherwise the write fails with LOCK_NOT_HELD and changes
+     * nothing. At most 16 locks can be required.
+     */
     public PutOp requireLock(String name, long token) {
         return new PutOp(put.toBuilder()
                 .addRequiredLocks(LockGuard.newBuilder().setName(name).setToken(token))

@@ -4,13 +4,13 @@ import dev.store.api.v1.RangeResult;
 import java.util.List;
 
 /**
- * One page of a range.
+ * The response to a range read: one page of entries.
  *
- * @param entries the entries, in the order asked for
- * @param count number of all matching keys if it was asked for or the page is all there is; else -1
+ * @param entries the entries, in the requested order
+ * @param count number of all matching keys if it was requested or this page is the complete result; otherwise -1
  * @param more whether more entries match than were returned
- * @param continuation where the next page starts ({@link RangeOp#after}); empty if there is none
- * @param revision the revision that was read; older than the header's if an older one was asked for
+ * @param continuation the token for the next page ({@link RangeOp#after}); empty if there is none
+ * @param revision the revision that was read; older than the header's if an older one was requested
  */
 public record RangeAnswer(
         Header header, List<Entry> entries, long count, boolean more, Bytes continuation, long revision)

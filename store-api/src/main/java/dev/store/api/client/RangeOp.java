@@ -4,7 +4,7 @@ import dev.store.api.v1.Range;
 import dev.store.api.v1.SortOrder;
 import java.util.Objects;
 
-/** A read of many keys. Made by {@link Op#range}; immutable. */
+/** A read of a range of keys. Created by {@link Op#range}; immutable. */
 public final class RangeOp implements Op {
     private final Range range;
 
@@ -16,7 +16,7 @@ public final class RangeOp implements Op {
         return new RangeOp(Range.newBuilder().setKeys(keys.toProto()).build());
     }
 
-    /** At most this many entries, 1 to 10,000 in a page; a stream takes any number. */
+    /** Limits the number of entries: 1 to 10,000 for a page, or any number for a stream. */
     public RangeOp limit(long entries) {
         return new RangeOp(range.toBuilder().setLimit(entries).build());
     }
@@ -26,12 +26,12 @@ public final class RangeOp implements Op {
         return new RangeOp(range.toBuilder().setRevision(revision).build());
     }
 
-    /** Leaves the values out. */
+    /** Omits the values. */
     public RangeOp keysOnly() {
         return new RangeOp(range.toBuilder().setKeysOnly(true).build());
     }
 
-    /** Answers with the count only. */
+    /** Returns only the count. */
     public RangeOp countOnly() {
         return new RangeOp(range.toBuilder().setCountOnly(true).build());
     }
@@ -41,12 +41,12 @@ public final class RangeOp implements Op {
         return new RangeOp(range.toBuilder().setWithCount(true).build());
     }
 
-    /** Sorts by something else than the key; then at most 100,000 keys may match, and there is one page only. */
+    /** Sorts by a field other than the key. The result is then a single page, and at most 100,000 keys may match. */
     public RangeOp sortBy(SortBy target) {
         return new RangeOp(range.toBuilder().setSortBy(target.toProto()).build());
     }
 
-    /** Sorts the other way round. */
+    /** Sorts in descending order. */
     public RangeOp descending() {
         return new RangeOp(
                 range.toBuilder().setSortOrder(SortOrder.SORT_ORDER_DESCENDING).build());
@@ -72,13 +72,13 @@ public final class RangeOp implements Op {
         return new RangeOp(range.toBuilder().setMaxCreateRevision(revision).build());
     }
 
-    /** Ends a page before it has more bytes of keys and values than this: 1 MiB if not set, at most 4 MiB. */
+    /** Limits the bytes of keys and values in a page: 1 MiB by default, at most 4 MiB. */
     public RangeOp maxBytes(long bytes) {
         return new RangeOp(range.toBuilder().setMaxBytes(bytes).build());
     }
 
     /**
-     * Goes on where a page ended, at the same revision; the rest of the operation must be as it was for that page.
+     * Reads the page after the given one, at the same revision. All other options must be the same as for that page.
      *
      * @throws IllegalArgumentException if the page was the last one
      */
@@ -89,7 +89,7 @@ public final class RangeOp implements Op {
         return continuation(page.continuation());
     }
 
-    /** Goes on from a continuation kept as bytes; see {@link #after}. */
+    /** Resumes from a saved continuation token; see {@link #after}. */
     public RangeOp continuation(Bytes continuation) {
         return new RangeOp(
                 range.toBuilder().setContinuation(continuation.toByteString()).build());

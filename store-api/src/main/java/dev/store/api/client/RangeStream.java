@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** A streamed range that goes on after the last key it gave when a member fails, or holds it no longer. */
+/** A streamed range that resumes after the last delivered key when a member fails or the stream expires. */
 final class RangeStream implements EntryStream {
     private static final Backoff BACKOFF = new Backoff(25_000_000L, 500_000_000L);
 
@@ -39,7 +39,7 @@ final class RangeStream implements EntryStream {
     private long given;
     private int failures;
     private boolean ended;
-    /** Why the stream ended, if not because there are no more entries; each later call fails so. */
+    /** The error that closed the stream, if any. Every later call fails with it. */
     private @Nullable StoreException failure;
 
     RangeStream(Scope scope, Range range) {
@@ -60,7 +60,7 @@ final class RangeStream implements EntryStream {
         Attempt open;
         synchronized (this) {
             if (pull != null) {
-                throw new IllegalStateException("entries: asked for again (expected: after the answer)");
+                throw new IllegalStateException("entries: requested again (expected: only after the previous request has completed)");
             }
             if (failure != null) {
                 return CompletableFuture.failedFuture(failure);
@@ -96,7 +96,7 @@ final class RangeStream implements EntryStream {
             }
             Attempt opened = new Attempt(scope.connection.endpoints().pick(failed));
             attempt = opened;
-            // With the lock: a call must not be canceled between these.
+            // Hold the lock, so that the call cannot be cancelled between these steps.
             opened.call.start(opened, new Metadata());
             opened.call.request(1);
             opened.call.sendMessage(request());
@@ -181,17 +181,17 @@ final class RangeStream implements EntryStream {
                 failures++;
             }
             if (pull == null) {
-                return; // Goes on when more is asked for.
+                return; // Resumes when the caller requests more.
             }
             pull.last = error;
         }
         scope.connection.timer().after(BACKOFF.pauseNanos(failures), this::open);
     }
 
-    /** Ends the stream and answers whoever waits, off the lock. */
+    /** Closes the stream and completes the pending request, outside the lock. */
     private void finish(@Nullable List<Entry> entries, @Nullable StoreException error) {
         ended = true;
-        // Also without anybody waiting: an error that came between two calls must not look like the end of the entries.
+        // Record the error even if no request is pending, so that it is not mistaken for the end of the entries.
         failure = failure == null ? error : failure;
         Pull waiting = pull;
         pull = null;
@@ -252,7 +252,7 @@ final class RangeStream implements EntryStream {
         }
     }
 
-    /** Entries that were asked for. */
+    /** A pending request for entries. */
     private static final class Pull extends CompletableFuture<List<Entry>> {
         private Timer.@Nullable Task timeout;
         private @Nullable StoreException last;
@@ -275,7 +275,7 @@ final class RangeStream implements EntryStream {
         }
     }
 
-    /** The stream of one member. */
+    /** The gRPC stream from one member. */
     private final class Attempt extends ClientCall.Listener<RangeChunk> {
         private final Endpoint endpoint;
         private final ManagedChannel channel;
@@ -300,7 +300,7 @@ final class RangeStream implements EntryStream {
         }
     }
 
-    /** Takes chunk after chunk, blocking. */
+    /** A blocking iterator over the chunks. */
     private final class Entries implements Iterator<Entry> {
         private Iterator<Entry> chunk = List.<Entry>of().iterator();
         private boolean over;

@@ -2,7 +2,9 @@ package dev.store.api.client;
 
 import dev.store.api.v1.Compare;
 
-/** How what a key has relates to what a {@link Condition} gives. */
+/**
+ * The comparison operator of a {@link Condition}. The key's property is on the left, and the given value on the right.
+ */
 public enum Relation {
     EQUAL(Compare.Operator.OPERATOR_EQUAL),
     NOT_EQUAL(Compare.Operator.OPERATOR_NOT_EQUAL),

@@ -2,18 +2,18 @@ package dev.store.api.client;
 
 import dev.store.api.error.ErrorCode;
 
-/** Which failures of an attempt may be followed by another attempt of the same call. */
+/** The retry policy of a call: which errors may be followed by another attempt. */
 enum Retry {
-    /** A read, or anything else that changes nothing: whatever may succeed when sent again. */
+    /** For reads and other idempotent calls: retries every retryable error. */
     READ,
     /**
-     * A mutation with an operation id: the members answer a repeated one with the answer of the first, so that an attempt
-     * of unknown outcome may be sent again (RIFL, SOSP 2015).
+     * For writes with an operation id: retries every retryable error, even if the outcome is unknown. The members
+     * deduplicate the retry and return the first response (RIFL, SOSP 2015).
      */
     EXACTLY_ONCE,
-    /** A mutation without an operation id: only what is proof that nothing was changed. */
+    /** For writes without an operation id: retries only errors that guarantee that nothing was changed. */
     ONCE,
-    /** A question to one particular member: its first answer, or failure, is what was asked for. */
+    /** For requests to one specific member: never retries. */
     NEVER;
 
     boolean retries(ErrorCode code) {
@@ -24,7 +24,7 @@ enum Retry {
         };
     }
 
-    /** Whether a lost attempt may be sent again, so that an attempt may be given less time than the call. */
+    /** Whether a timed-out attempt may be retried, so that an attempt can have a shorter timeout than the call. */
     boolean splitsTime() {
         return this == READ || this == EXACTLY_ONCE;
     }

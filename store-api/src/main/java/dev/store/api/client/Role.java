@@ -2,9 +2,9 @@ package dev.store.api.client;
 
 import dev.store.api.v1.MemberRole;
 
-/** What a member is in the Raft group. */
+/** The Raft role of a member. */
 public enum Role {
-    /** Not known, or newer than this client. */
+    /** Unknown, or a role that this client version does not know. */
     UNKNOWN,
     LEADER,
     FOLLOWER,

@@ -3,7 +3,7 @@ package dev.store.api.client;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 
-/** What a view of the client works with: the shared connection, its settings, and what it has seen of its namespace. */
+/** The context of a view of the client: the shared connection, the view's settings, and its namespace's session. */
 final class Scope {
     final Connection connection;
     final Settings settings;
@@ -19,7 +19,7 @@ final class Scope {
         this.session = session;
     }
 
-    /** The same with other settings of the same namespace. */
+    /** Returns a scope with other settings. It keeps the session if the namespace is the same. */
     Scope with(Settings changed) {
         return changed.namespace().equals(settings.namespace())
                 ? new Scope(connection, changed, session)
@@ -30,7 +30,7 @@ final class Scope {
         return settings.namespace();
     }
 
-    /** Freshness of a read at {@code revision}, 0 meaning the current one. */
+    /** The consistency options for a read at {@code revision}; 0 means the current one. */
     ReadOptions read(long revision) {
         long atLeast = settings.atLeast();
         if (settings.serializable() && settings.readYourWrites()) {

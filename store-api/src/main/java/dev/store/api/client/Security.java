@@ -11,9 +11,9 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** How a client to be secures its connections, and proves who it is. */
+/** The TLS and authentication settings of a {@link StoreClientBuilder}. */
 final class Security {
-    /** In place of a file: the authorities that the JVM trusts. */
+    /** The value of {@code STORE_CA} that selects the JVM's default trust store. */
     private static final String SYSTEM = "system";
 
     private boolean tls;
@@ -63,7 +63,7 @@ final class Security {
         proof = new Login(exchange, System::nanoTime, System::currentTimeMillis);
     }
 
-    /** Takes what the variables name: see {@link StoreClientBuilder#environment}. */
+    /** Applies environment variables; see {@link StoreClientBuilder#environment}. */
     void environment(Map<String, String> variables) {
         String ca = variables.getOrDefault("STORE_CA", "");
         if (ca.equals(SYSTEM)) {
@@ -91,7 +91,7 @@ final class Security {
         }
     }
 
-    /** Makes the channels of the client. */
+    /** Creates the client's channel factory. */
     ChannelMaker channels(long pingSeconds) {
         return new ChannelMaker(
                 credentials(),
@@ -125,7 +125,7 @@ final class Security {
         return credentials.build();
     }
 
-    /** Whoever logs in does it over the connections of the client that was made. */
+    /** Passes the new client's connections to the password login, if there is one. */
     Scope connected(Scope scope) {
         LoginExchange logsIn = exchange;
         if (logsIn != null) {

@@ -3,13 +3,13 @@ package dev.store.api.client;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The highest revision that this client has seen of one namespace, like ZooKeeper's last zxid: reads that name it as
- * their floor never go back in time, whichever member answers them. Revision lines of namespaces are independent, and
- * so are those of clusters: another one may answer at the same addresses, such as one that was restored from a backup.
+ * The highest revision that this client has seen in one namespace, like ZooKeeper's last zxid. Reads that use it as
+ * their minimum revision are monotonic, whichever member serves them. Each namespace is tracked separately. The value
+ * is reset when a different cluster responds at the same addresses, such as one restored from a backup.
  */
 final class Session {
     private final AtomicLong highest = new AtomicLong();
-    /** Id of the cluster that answered last; 0 before the first answer. */
+    /** Id of the cluster that responded last; 0 before the first response. */
     private volatile long cluster;
 
     void saw(Header header) {
@@ -21,7 +21,7 @@ final class Session {
 
     private synchronized void meet(Header header) {
         if (cluster != 0 && header.clusterId() != cluster) {
-            // What the other cluster has shown is no floor here: this one may never get there.
+            // The previous cluster's revision is not a valid minimum here: this cluster may never reach it.
             highest.set(header.revision());
         }
         cluster = header.clusterId();

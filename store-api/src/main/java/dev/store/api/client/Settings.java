@@ -4,14 +4,14 @@ import dev.store.api.Limits;
 import java.time.Duration;
 
 /**
- * How calls are made; immutable, changed by views such as {@link KvClient#serializable()}.
+ * The options of calls. Immutable; views such as {@link KvClient#serializable()} have modified copies.
  *
  * @param namespace namespace of the keys; empty means "default"
- * @param timeoutNanos time for a call with all its attempts, in ns
- * @param serializable whether reads may be answered from what the asked member has applied
- * @param atLeast revision that reads must have reached; 0 means none
- * @param exactlyOnce whether mutations carry an operation id
- * @param readYourWrites whether serializable reads never go back behind what this client has seen
+ * @param timeoutNanos timeout of a call including retries, in ns
+ * @param serializable whether a member may serve reads from its local state
+ * @param atLeast minimum revision of reads; 0 means none
+ * @param exactlyOnce whether writes carry an operation id
+ * @param readYourWrites whether serializable reads reflect at least the highest revision that this client has seen
  */
 record Settings(
         String namespace,
@@ -21,7 +21,9 @@ record Settings(
         boolean exactlyOnce,
         boolean readYourWrites) {
 
-    /** Far below {@link Limits#OPERATION_MEMORY}, so that a retry never outlives the members' memory of its answer. */
+    /**
+     * Far below {@link Limits#OPERATION_MEMORY}, so that the members can still deduplicate the last retry of a write.
+     */
     static final Duration LONGEST_TIMEOUT = Limits.OPERATION_MEMORY.dividedBy(2);
 
     static final Settings DEFAULT = new Settings("", 5_000_000_000L, false, 0, true, true);

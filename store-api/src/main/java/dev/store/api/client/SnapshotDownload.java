@@ -28,8 +28,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a member's state to a file: beside it first, and under its name only when it is complete, verified and on disk.
- * Blocks.
+ * Downloads a member's snapshot to a temporary file, and renames that to the target once it is complete, verified and
+ * synced. Blocks.
  */
 final class SnapshotDownload {
     private final Endpoint endpoint;
@@ -38,11 +38,16 @@ final class SnapshotDownload {
     private final LongConsumer progress;
     private final boolean mayBeBehind;
 
-    /** @param mayBeBehind take a copy also of a member that cannot say whether it has all that was acknowledged */
+    /**
+     * Prepares the download.
+     *
+     * @param mayBeBehind whether to accept a snapshot from a member that cannot confirm that it has all acknowledged
+     *     writes
+     */
     SnapshotDownload(Endpoint endpoint, Path target, LongConsumer progress, boolean mayBeBehind) {
         this.endpoint = endpoint;
         this.target = target;
-        // Of its own: two at a time would write into each other's file.
+        // A unique name, so that concurrent downloads do not write to the same file.
         this.part = target.resolveSibling(target.getFileName() + "." + UUID.randomUUID() + ".part");
         this.progress = progress;
         this.mayBeBehind = mayBeBehind;
@@ -64,7 +69,7 @@ final class SnapshotDownload {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (StatusRuntimeException e) {
-            // Whether it was sent does not matter: it changes nothing.
+            // It does not matter whether the request was sent, because it changes nothing.
             throw Failures.of(
                     e.getStatus(), e.getTrailers() == null ? new Metadata() : e.getTrailers(), this, endpoint);
         }
@@ -101,7 +106,7 @@ final class SnapshotDownload {
             throw new StoreException(
                     ErrorCode.CONNECTION_LOST,
                     endpoint.address() + ": snapshot of " + bytes + " bytes with SHA-256 " + hex(computed)
-                            + " (expected: " + (vouched.isEmpty() ? "one vouched for" : hex(vouched)) + ")");
+                            + " (expected: " + (vouched.isEmpty() ? "a checksum from the member" : hex(vouched)) + ")");
         }
         return new SnapshotReceipt(
                 Header.of(head.getHeader()),

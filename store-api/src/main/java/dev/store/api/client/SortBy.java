@@ -2,7 +2,7 @@ package dev.store.api.client;
 
 import dev.store.api.v1.SortTarget;
 
-/** What the entries of a range are sorted by. */
+/** The field by which the entries of a range are sorted. */
 public enum SortBy {
     /** The key: the default, and the only one that allows pages and streams. */
     KEY(SortTarget.SORT_TARGET_KEY),

@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of a Store cluster. Thread-safe; make one and share it.
+ * A client of a Store cluster. Thread-safe; create one and share it.
  *
  * <pre>{@code
  * try (StoreClient store = StoreClient.connect("127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420")) {
@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Connecting is lazy: the first call dials. A call goes to one member, and on to the next if that one fails, until it
- * is answered or its time is over. Any member answers any call.
+ * <p>The client connects lazily, on the first call. Any member can serve any call. If a member fails, the call fails
+ * over to the next one, until it gets a response or times out.
  *
- * <p>Futures are completed on a network thread unless {@link StoreClientBuilder#callbackExecutor} gives another: do not
- * block in what you hang on them with {@code thenApply}; use {@code thenApplyAsync}.
+ * <p>Futures complete on a network thread unless you set {@link StoreClientBuilder#callbackExecutor}. Do not block in a
+ * {@code thenApply} callback; use {@code thenApplyAsync} instead.
  */
 public final class StoreClient implements AutoCloseable {
     private final Scope scope;
@@ -35,26 +35,28 @@ public final class StoreClient implements AutoCloseable {
     }
 
     /**
-     * A client with the default settings.
+     * Creates a client with the default settings.
      *
-     * @param endpoints {@code host:port} of some or all members, with commas between
-     * @throws IllegalArgumentException if that is not what they look like
+     * @param endpoints comma-separated {@code host:port} of some or all members
+     * @throws IllegalArgumentException if the list is malformed
      */
     public static StoreClient connect(String endpoints) {
         return builder().endpoints(endpoints).build();
     }
 
-    /** Settings of a client to be. */
+    /** Returns a builder for a client with custom settings. */
     public static StoreClientBuilder builder() {
         return new StoreClientBuilder();
     }
 
-    /** The same client in another namespace: 1 to 63 of a-z, 0-9 and '-', starting with a letter or digit. */
+    /**
+     * Returns a view of this client in another namespace: 1 to 63 of a-z, 0-9 and '-', starting with a letter or digit.
+     */
     public StoreClient namespace(String namespace) {
         return new StoreClient(scope.with(scope.settings.withNamespace(checkedNamespace(namespace))));
     }
 
-    /** The same client with another timeout of calls: more than 0, at most 5 minutes. */
+    /** Returns a view of this client with another call timeout: more than 0, at most 5 minutes. */
     public StoreClient timeout(Duration timeout) {
         return new StoreClient(scope.with(scope.settings.withTimeout(timeout)));
     }
@@ -74,12 +76,14 @@ public final class StoreClient implements AutoCloseable {
         return new LeaseClient(scope);
     }
 
-    /** Configuration entries: publish, read, follow. */
+    /** Configuration entries: publish, read and subscribe. */
     public ConfigClient config() {
         return new ConfigClient(calls());
     }
 
-    /** Locks, semaphores, elections, barriers and latches. Always the same one: the locks that it holds share a lease. */
+    /**
+     * Locks, semaphores, elections, barriers and latches. Always returns the same instance, whose locks share a lease.
+     */
     public synchronized LockClient locks() {
         LockClient made = locks;
         if (made == null) {
@@ -89,7 +93,7 @@ public final class StoreClient implements AutoCloseable {
         return made;
     }
 
-    /** Who there is, and what each may do. */
+    /** Authentication and access control: users, roles, tokens and quotas. */
     public AccessClient access() {
         return new AccessClient(calls());
     }
@@ -99,12 +103,12 @@ public final class StoreClient implements AutoCloseable {
         return new ClusterClient(scope);
     }
 
-    /** State of single members, and backup. */
+    /** Member status and backups. */
     public MaintenanceClient maintenance() {
         return new MaintenanceClient(scope);
     }
 
-    /** Services: registration, resolution, watches, and balancing of calls. */
+    /** Service discovery: registration, resolution, watches and client-side load balancing. */
     public ServicesClient services() {
         return new ServicesClient(calls());
     }
@@ -115,17 +119,17 @@ public final class StoreClient implements AutoCloseable {
         return new Calls(scope);
     }
 
-    /** The highest revision of this namespace that any answer or event has shown to this client; 0 before the first. */
+    /** The highest revision that this client has seen in a response or event of this namespace; 0 before the first. */
     public long lastRevision() {
         return scope.session.floor();
     }
 
-    /** The members that the client asks. */
+    /** The endpoints of the members that the client uses. */
     public List<String> endpoints() {
         return scope.connection.endpoints().addresses();
     }
 
-    /** Closes the connections, also those of clients made from this one. Calls under way fail with CANCELED. */
+    /** Closes the connections, which all views of this client share. Calls in flight fail with CANCELED. */
     @Override
     public void close() {
         scope.connection.close();
@@ -141,7 +145,7 @@ public final class StoreClient implements AutoCloseable {
             throw new IllegalArgumentException("namespace: \"" + namespace + "\" (expected: 1 to "
                     + Limits.NAME_CHARACTERS + " of a-z, 0-9 and '-', starting with a letter or digit)");
         }
-        // One spelling, so that what was seen of a namespace is remembered once.
+        // Normalize the name, so that the default namespace has only one session.
         return namespace.equals("default") ? "" : namespace;
     }
 }

@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Settings of a {@link StoreClient}. Not thread-safe. */
+/** Builds a {@link StoreClient}. Not thread-safe. */
 public final class StoreClientBuilder {
     private static final long DEFAULT_PING_SECONDS = 20;
 
@@ -29,18 +29,18 @@ public final class StoreClientBuilder {
         ProtobufCheck.requireSupportedVersion();
     }
 
-    /** {@code host:port} of some or all members, with commas between: 1 to 64. A missing port is 7400. */
+    /** Sets 1 to 100 comma-separated {@code host:port} endpoints of some or all members. The default port is 7400. */
     public StoreClientBuilder endpoints(String list) {
         endpoints = Addresses.parse(list);
         return this;
     }
 
-    /** {@code host:port} of some or all members: 1 to 64. */
+    /** Sets 1 to 100 {@code host:port} endpoints of some or all members. */
     public StoreClientBuilder endpoints(List<String> list) {
         return endpoints(String.join(",", list));
     }
 
-    /** Asks the endpoints in the order given, rather than starting at a random one. */
+    /** Tries the endpoints in the given order, instead of starting at a random one. */
     public StoreClientBuilder inOrder() {
         shuffled = false;
         return this;
@@ -53,38 +53,44 @@ public final class StoreClientBuilder {
     }
 
     /**
-     * Time for a call with all its attempts: more than 0, at most 5 minutes. 5 s if not set. A process that has just begun, and is
-     * still connecting for the first time, takes up to twice as long.
+     * Sets the timeout of a call, including retries: more than 0, at most 5 minutes. The default is 5 s. While a newly
+     * started process is still making its first connection, a call may take up to twice as long.
      */
     public StoreClientBuilder timeout(Duration timeout) {
         settings = settings.withTimeout(timeout);
         return this;
     }
 
-    /** Whether mutations carry an operation id; on if not set. See {@link KvClient#exactlyOnce}. */
+    /**
+     * Sets whether writes carry an operation id, which makes them idempotent; on by default. See
+     * {@link KvClient#exactlyOnce}.
+     */
     public StoreClientBuilder exactlyOnce(boolean wanted) {
         settings = settings.withExactlyOnce(wanted);
         return this;
     }
 
     /**
-     * Whether serializable reads wait for the highest revision that this client has seen, so that they never go back in
-     * time, whichever member answers; on if not set.
+     * Sets whether serializable reads wait for the highest revision that this client has seen; on by default. This
+     * gives read-your-writes and monotonic reads, whichever member responds.
      */
     public StoreClientBuilder readYourWrites(boolean wanted) {
         settings = settings.withReadYourWrites(wanted);
         return this;
     }
 
-    /** Fails a call as soon as every endpoint was tried once and none could be connected to. */
+    /**
+     * Fails a call as soon as one connection attempt to every endpoint has failed, instead of retrying until the
+     * timeout.
+     */
     public StoreClientBuilder failFast() {
         failFast = true;
         return this;
     }
 
     /**
-     * Completes futures on this executor, rather than on a network thread. Where it refuses, or has not come to it by the call's
-     * timeout, the client does it itself. Listeners have threads of their own.
+     * Completes futures on this executor instead of a network thread. If the executor rejects the task, or has not run
+     * it by the call's timeout, a client thread completes the future. Listeners run on separate threads.
      */
     public StoreClientBuilder callbackExecutor(Executor executor) {
         callbacks = Objects.requireNonNull(executor, "executor");
@@ -92,11 +98,11 @@ public final class StoreClientBuilder {
     }
 
     /**
-     * Sends along of which trace a call is a part, so that the cluster's spans of it are seen there.
+     * Propagates the application's trace context, so that the cluster's spans join the caller's trace.
      *
-     * @param headers tells {@code traceparent} and, if there is one, {@code tracestate}
-     *     (<a href="https://www.w3.org/TR/trace-context/">W3C Trace Context</a>); asked in the thread that makes the call, and
-     *     other names are passed over
+     * @param headers supplies {@code traceparent} and optionally {@code tracestate} (<a
+     *     href="https://www.w3.org/TR/trace-context/">W3C Trace Context</a>). It is called on the thread that makes the
+     *     call. Other headers are ignored.
      */
     public StoreClientBuilder traceContext(Supplier<Map<String, String>> headers) {
         trace = new TraceContext(Objects.requireNonNull(headers, "headers"));
@@ -104,10 +110,10 @@ public final class StoreClientBuilder {
     }
 
     /**
-     * Says who calls services by this client, so that gray releases of traffic policies can choose it. If not set, its id is what
-     * {@code HOSTNAME} says.
+     * Sets the identity of this client as a caller of services, by which canary releases of traffic policies select it.
+     * The default id is the value of {@code HOSTNAME}.
      *
-     * @throws IllegalArgumentException if id and labels have more than {@link Limits#TRAFFIC_CALLER_BYTES}
+     * @throws IllegalArgumentException if the id and labels exceed {@link Limits#TRAFFIC_CALLER_BYTES}
      */
     public StoreClientBuilder caller(String id, Map<String, String> labels) {
         ConfigInstance said =
@@ -120,54 +126,53 @@ public final class StoreClientBuilder {
         return this;
     }
 
-    /** How to secure connections, for what the methods below do not offer; plaintext if not set. */
+    /** Sets custom channel credentials, for cases that the TLS methods do not cover. The default is plaintext. */
     public StoreClientBuilder credentials(ChannelCredentials wanted) {
         security.credentials(Objects.requireNonNull(wanted, "wanted"));
         return this;
     }
 
-    /** Encrypts connections, and checks the certificates of members by the authorities that the JVM trusts. */
+    /** Enables TLS, and verifies the members' certificates against the JVM's default trust store. */
     public StoreClientBuilder tls() {
         security.tls();
         return this;
     }
 
     /**
-     * Encrypts connections, and trusts the authorities in a PEM file: that of the cluster's CA. As all files here, it is read
-     * again when it changes.
+     * Enables TLS, and trusts the CA certificates in a PEM file. Like all files here, it is reloaded when it changes.
      */
     public StoreClientBuilder authorities(Path file) {
         security.authorities(Objects.requireNonNull(file, "file"));
         return this;
     }
 
-    /** Encrypts connections, and proves by a certificate who the client is: PEM files, which may be one and the same. */
+    /** Enables TLS, and authenticates with a client certificate. Both paths are PEM files, and may be the same file. */
     public StoreClientBuilder certificate(Path certificate, Path key) {
         security.certificate(Objects.requireNonNull(certificate, "certificate"), Objects.requireNonNull(key, "key"));
         return this;
     }
 
-    /** The name that the certificates of members must have, rather than the host that was dialed. */
+    /** Sets the name to expect in the members' certificates, instead of the host that is dialed. */
     public StoreClientBuilder serverName(String name) {
         security.serverName(Objects.requireNonNull(name, "name"));
         return this;
     }
 
-    /** Proves by a token who the client is. Without TLS, whoever listens on the way can use it too. */
+    /** Authenticates with a bearer token. Without TLS, an eavesdropper can steal the token. */
     public StoreClientBuilder token(String token) {
         security.token(Objects.requireNonNull(token, "token"));
         return this;
     }
 
-    /** The same with a token in a file, which is read again when it changes. */
+    /** Authenticates with a bearer token from a file, which is reloaded when it changes. */
     public StoreClientBuilder tokenFile(Path file) {
         security.tokenFile(Objects.requireNonNull(file, "file"));
         return this;
     }
 
     /**
-     * Proves by a password who the client is: it logs in before the first call, and again before what it got for that expires.
-     * Without TLS, whoever listens on the way learns the password.
+     * Authenticates with a password. The client logs in before the first call, and again before its token expires.
+     * Without TLS, an eavesdropper can steal the password.
      */
     public StoreClientBuilder login(String user, String password) {
         security.login(Objects.requireNonNull(user, "user"), Objects.requireNonNull(password, "password"));
@@ -175,9 +180,10 @@ public final class StoreClientBuilder {
     }
 
     /**
-     * Takes what variables say, as the command line does: {@code STORE_ENDPOINTS}; for TLS {@code STORE_CA} (a file, or
-     * {@code system} for the authorities that the JVM trusts), {@code STORE_CERT}, {@code STORE_KEY} and
-     * {@code STORE_SERVER_NAME}; {@code STORE_TOKEN} (a token, or {@code @FILE}). Those that are missing or empty change nothing.
+     * Applies the same environment variables as the command line: {@code STORE_ENDPOINTS}; for TLS {@code STORE_CA} (a
+     * file, or {@code system} for the JVM's default trust store), {@code STORE_CERT}, {@code STORE_KEY} and
+     * {@code STORE_SERVER_NAME}; {@code STORE_TOKEN} (a token, or {@code @FILE}). Missing and empty variables are
+     * ignored.
      *
      * @param variables such as {@link System#getenv()}
      */
@@ -191,9 +197,9 @@ public final class StoreClientBuilder {
     }
 
     /**
-     * The client. Nothing is dialed yet.
+     * Creates the client, without connecting yet.
      *
-     * @throws IllegalArgumentException if no endpoints were given, or files for TLS cannot be used
+     * @throws IllegalArgumentException if no endpoints were given, or the TLS files cannot be used
      */
     public StoreClient build() {
         if (endpoints.isEmpty()) {

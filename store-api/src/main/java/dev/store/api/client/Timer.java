@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs things later, on one daemon thread that is started when first needed. Whatever waits when it is closed is run at
- * once, to find the client closed.
+ * Schedules delayed tasks on one daemon thread, which is started on first use. When the timer is closed, pending tasks
+ * run immediately, so that they notice that the client is closed.
  */
 final class Timer {
     private final Set<Task> waiting = ConcurrentHashMap.newKeySet();
@@ -40,7 +40,7 @@ final class Timer {
                 daemon.setDaemon(true);
                 return daemon;
             });
-            // Most clocks are stopped long before their time, and some are set for a day.
+            // Most tasks are cancelled long before they are due, and some are scheduled a day ahead.
             running.setRemoveOnCancelPolicy(true);
             thread = running;
         }
@@ -60,14 +60,14 @@ final class Timer {
             try {
                 task.run();
             } catch (RuntimeException | Error e) {
-                // The others are to find the client closed all the same.
+                // The remaining tasks must still run.
                 Thread thread = Thread.currentThread();
                 thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
             }
         }
     }
 
-    /** Something that is run once, unless it is canceled before. */
+    /** A scheduled task, which runs once unless it is cancelled first. */
     final class Task implements Runnable {
         private @Nullable Runnable action;
         private volatile @Nullable ScheduledFuture<?> clock;

@@ -7,9 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
-/** A token in a file, which somebody replaces before it expires. A file that cannot be read leaves the last token in use. */
+/**
+ * A token source that reloads a file, so that the token can be rotated. If the file is unreadable, the last token is
+ * used.
+ */
 final class TokenFile implements Proof {
-    /** How often the file is looked at, so that not every call asks the disk. */
+    /** The minimum interval between reads of the file, so that not every call accesses the disk. */
     private static final long PAUSE_NANOS = 1_000_000_000L;
 
     private final Path file;
@@ -17,7 +20,11 @@ final class TokenFile implements Proof {
     private volatile String token;
     private volatile long lookedNanos;
 
-    /** @throws IllegalArgumentException if there is no token in the file */
+    /**
+     * Reads the file for the first time.
+     *
+     * @throws IllegalArgumentException if there is no token in the file
+     */
     TokenFile(Path file, LongSupplier nanoClock) {
         this.file = file;
         this.nanoClock = nanoClock;
@@ -41,7 +48,7 @@ final class TokenFile implements Proof {
         try {
             token = read();
         } catch (IllegalArgumentException e) {
-            // Being replaced: whether the last one still counts is for the members to say.
+            // The file is probably being replaced. The members decide whether the last token is still valid.
             return;
         }
     }

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The headers by which calls say of which trace they are a part, as the application knows them. */
+/** Converts the application's W3C trace context to gRPC headers. */
 final class TraceContext {
     private static final int MOST_CHARACTERS = 512;
 
@@ -15,7 +15,7 @@ final class TraceContext {
         this.headers = headers;
     }
 
-    /** Those of the call that this thread makes; null if it is no part of any. Tracing never makes a call fail. */
+    /** The headers for a call on this thread; null if it is not traced. Tracing never makes a call fail. */
     @Nullable
     Metadata now() {
         try {

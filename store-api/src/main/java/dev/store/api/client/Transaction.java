@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Conditions and two lists of operations: if all conditions hold, the first list is applied in order, else the second,
- * all at one revision or not at all. Made by {@link Op#txn}; immutable; an operation itself, so it nests (4 deep).
+ * An atomic if/then/else transaction. If all conditions are true, the first list of operations is applied in order,
+ * otherwise the second, at one revision. Created by {@link Op#txn}; immutable. A transaction is itself an operation,
+ * and can be nested 4 deep.
  *
  * <pre>{@code
  * Op.txn()
@@ -26,12 +27,12 @@ public final class Transaction implements Op {
         this.txn = txn;
     }
 
-    /** Adds conditions; all must hold. */
+    /** Adds conditions, all of which must be true. */
     public Transaction when(Condition... conditions) {
         return when(List.of(conditions));
     }
 
-    /** Adds conditions; all must hold. */
+    /** Adds conditions, all of which must be true. */
     public Transaction when(List<Condition> conditions) {
         Txn.Builder builder = txn.toBuilder();
         for (Condition condition : conditions) {
@@ -40,12 +41,12 @@ public final class Transaction implements Op {
         return new Transaction(builder.build());
     }
 
-    /** Adds operations for when the conditions hold. */
+    /** Adds operations to run if all conditions are true. */
     public Transaction then(Op... ops) {
         return then(List.of(ops));
     }
 
-    /** Adds operations for when the conditions hold. */
+    /** Adds operations to run if all conditions are true. */
     public Transaction then(List<? extends Op> ops) {
         Txn.Builder builder = txn.toBuilder();
         for (Op op : ops) {
@@ -54,12 +55,12 @@ public final class Transaction implements Op {
         return new Transaction(builder.build());
     }
 
-    /** Adds operations for when the conditions do not hold. */
+    /** Adds operations to run if any condition is false. */
     public Transaction otherwise(Op... ops) {
         return otherwise(List.of(ops));
     }
 
-    /** Adds operations for when the conditions do not hold. */
+    /** Adds operations to run if any condition is false. */
     public Transaction otherwise(List<? extends Op> ops) {
         Txn.Builder builder = txn.toBuilder();
         for (Op op : ops) {
@@ -69,8 +70,8 @@ public final class Transaction implements Op {
     }
 
     /**
-     * Demands that a lock is still held under this token; else the whole transaction fails with LOCK_NOT_HELD, and nothing is
-     * changed. At most 16.
+     * Requires that this fencing token still holds the lock. Otherwise the whole transaction fails with LOCK_NOT_HELD
+     * and changes nothing. At most 16 locks can be required.
      */
     public Transaction requireLock(String name, long token) {
         return new Transaction(txn.toBuilder()

@@ -6,32 +6,32 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The answer to a transaction.
+ * The response to a transaction.
  *
- * @param succeeded whether all conditions held, so that the operations of {@code then} were applied
- * @param answers the answers to the operations of the branch that was applied, in their order
+ * @param succeeded whether all conditions were true, so that the operations of {@code then} were applied
+ * @param answers the responses to the operations of the branch that was applied, in order
  */
 public record TxnAnswer(Header header, boolean succeeded, List<OpAnswer> answers) implements OpAnswer {
     public TxnAnswer {
         answers = List.copyOf(answers);
     }
 
-    /** The answer to a put: the operation at this place, from 0. */
+    /** The response to the put at this zero-based index. */
     public PutAnswer put(int place) {
         return (PutAnswer) answers.get(place);
     }
 
-    /** The answer to a deletion: the operation at this place, from 0. */
+    /** The response to the deletion at this zero-based index. */
     public DeleteAnswer delete(int place) {
         return (DeleteAnswer) answers.get(place);
     }
 
-    /** The answer to a range: the operation at this place, from 0. */
+    /** The response to the range read at this zero-based index. */
     public RangeAnswer range(int place) {
         return (RangeAnswer) answers.get(place);
     }
 
-    /** The answer to a nested transaction: the operation at this place, from 0. */
+    /** The response to the nested transaction at this zero-based index. */
     public TxnAnswer txn(int place) {
         return (TxnAnswer) answers.get(place);
     }

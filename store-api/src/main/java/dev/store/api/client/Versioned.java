@@ -1,8 +1,8 @@
 package dev.store.api.client;
 
-/** An answer, which never travels without the revision at which it was true. */
+/** A response that carries the revision that it reflects. */
 public interface Versioned {
-    /** Where and when the answer was true. */
+    /** The response header. */
     Header header();
 
     /** For a write, the revision at which it took effect; for a read, the revision that it reflects. */

@@ -2,18 +2,18 @@ package dev.store.api.client;
 
 import java.util.concurrent.CompletableFuture;
 
-/** A watch under way. Thread-safe. */
+/** A handle to a running watch. Thread-safe. */
 public sealed interface Watch extends AutoCloseable permits Watching {
-    /** Asks for a {@link WatchListener#onProgress} as soon as everything up to then was delivered. */
+    /** Requests a {@link WatchListener#onProgress} call, which follows once all earlier events have been delivered. */
     void requestProgress();
 
     /**
-     * Completes when the watch has ended, after {@link WatchListener#onClosed}: exceptionally, with a
-     * {@link dev.store.api.error.StoreException}, if it was not by {@link #close()}.
+     * Completes after {@link WatchListener#onClosed}. It completes exceptionally, with a
+     * {@link dev.store.api.error.StoreException}, unless the watch was closed by {@link #close()}.
      */
     CompletableFuture<Void> closed();
 
-    /** Ends the watch. What was not delivered yet is dropped; a call of the listener under way goes on. */
+    /** Closes the watch. Undelivered events are dropped; a listener call in progress is not interrupted. */
     @Override
     void close();
 }

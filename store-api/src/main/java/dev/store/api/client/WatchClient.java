@@ -1,6 +1,6 @@
 package dev.store.api.client;
 
-/** Watches of one namespace: {@code store.watch().prefix("config/").snapshot().start(listener)}. */
+/** The watch API of one namespace: {@code store.watch().prefix("config/").snapshot().start(listener)}. */
 public final class WatchClient {
     private final Scope scope;
 

@@ -6,9 +6,9 @@ import java.util.Optional;
 /**
  * One change of one key.
  *
- * @param type what happened
- * @param entry after a put, the new entry; after a deletion, the key with revision, time and author of the deletion
- * @param previous the entry before the change, if it was asked for, there was one, and it is still kept
+ * @param type whether the key was put or deleted
+ * @param entry for a put, the new entry; for a deletion, the key with the revision, time and principal of the deletion
+ * @param previous the previous entry, if it was requested, existed and has not been compacted
  */
 public record WatchEvent(Type type, Entry entry, Optional<Entry> previous) {
     /** What happened to a key. */

@@ -5,22 +5,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a watch tells, one call at a time, in order, on the watch's executor.
+ * Receives the events of a watch. Its methods are called one at a time, in order, on the watch's executor.
  *
- * <p>It may take its time: nothing is lost and little is buffered meanwhile. An exception thrown here ends the watch with
- * INTERNAL.
+ * <p>A listener may block: backpressure ensures that no events are lost and few are buffered. If it throws, the watch
+ * is closed with INTERNAL.
  */
 @FunctionalInterface
 public interface WatchListener {
-    /** Changes: each exactly once, in order, without a gap, whatever happened to connections and members meanwhile. */
+    /** Receives events exactly once, in order and without gaps, even across reconnections and member failures. */
     void onEvents(WatchEvents events);
 
-    /** The watch exists; once, before anything else but {@link #onInterrupted}. */
+    /** Called once when the watch has been created, before any other method except {@link #onInterrupted}. */
     default void onCreated(long startRevision) {}
 
     /**
-     * A snapshot begins: what earlier snapshot entries and events said is void. It comes again if a connection fails before
-     * {@link #onSnapshotComplete}, and after history was compacted away under the watch if that was allowed by
+     * Called when a snapshot begins. Discard the state built from earlier snapshot entries and events. It is called
+     * again if the connection fails before {@link #onSnapshotComplete}, and after a compaction if you set
      * {@link WatchPlan#resnapshotWhenCompacted()}.
      */
     default void onSnapshotStarted() {}
@@ -31,19 +31,19 @@ public interface WatchListener {
     /** The snapshot is complete and reflects this revision; every change after it follows. */
     default void onSnapshotComplete(long revision) {}
 
-    /** Nothing but the time: every change up to this revision was delivered. */
+    /** A progress notification: every event up to this revision has been delivered. */
     default void onProgress(long revision) {}
 
-    /** The watch was too slow and the member reads history for it now; nothing is lost. */
+    /** The watch has fallen behind, and the member now serves it from the history. No events are lost. */
     default void onLagging(long behindRevision, long currentRevision) {}
 
-    /** The connection failed; the watch goes on by itself where it was. Told once until it does. */
+    /** The connection failed. The watch resumes automatically where it left off. Called once per interruption. */
     default void onInterrupted(StoreException cause) {}
 
     /**
-     * The watch has ended; nothing follows.
+     * Called last, when the watch has closed.
      *
-     * @param cause why; null if it was closed by {@link Watch#close()}
+     * @param cause the reason; null if it was closed by {@link Watch#close()}
      */
     default void onClosed(@Nullable StoreException cause) {}
 }

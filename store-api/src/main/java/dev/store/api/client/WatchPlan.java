@@ -7,11 +7,11 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** A watch to be: what, from where, and how. Immutable; each method returns a new one. */
+/** The request builder of a watch: its keys, start revision and options. Immutable; each method returns a new one. */
 public final class WatchPlan {
     /**
-     * Progress also moves the point from which a quiet watch is resumed; without it, that point would fall behind the
-     * compaction revision while nothing happens to the watched keys.
+     * Progress notifications also advance the revision from which an idle watch resumes. Without them, that revision
+     * would fall behind the compaction revision while the watched keys do not change.
      */
     private static final Duration DEFAULT_PROGRESS = Duration.ofMinutes(1);
 
@@ -28,7 +28,7 @@ public final class WatchPlan {
                         .setNamespace(scope.namespace())
                         .setKeys(keys.toProto())
                         .setProgressIntervalMs(DEFAULT_PROGRESS.toMillis())
-                        // On the wire always, so that no revision is too large for a message.
+                        // Always allow fragments on the wire, so that no revision is too large for a message.
                         .setFragment(true)
                         .build(),
                 false,
@@ -50,18 +50,18 @@ public final class WatchPlan {
     }
 
     /**
-     * From this revision on, inclusive; a future one waits. Without, and without {@link #snapshot()}, from the revision
-     * after the current one.
+     * Starts at this revision, inclusive; a watch on a future revision waits for it. By default, a watch without
+     * {@link #snapshot()} starts at the revision after the current one.
      */
     public WatchPlan from(long revision) {
         if (revision < 1 || create.getSnapshot()) {
             throw new IllegalArgumentException(
-                    "revision: " + revision + " (expected: >= 1, and no snapshot, which has its own)");
+                    "revision: " + revision + " (expected: >= 1, and not combined with snapshot())");
         }
         return with(create.toBuilder().setStartRevision(revision));
     }
 
-    /** First the entries that exist, then every change after that. */
+    /** First delivers the current entries, then every later change. */
     public WatchPlan snapshot() {
         if (create.getStartRevision() != 0) {
             throw new IllegalArgumentException(
@@ -70,22 +70,22 @@ public final class WatchPlan {
         return with(create.toBuilder().setSnapshot(true));
     }
 
-    /** With the entry as it was before each change. */
+    /** Includes the previous entry in each event. */
     public WatchPlan previous() {
         return with(create.toBuilder().setPrevious(true));
     }
 
-    /** Without puts. */
+    /** Omits put events. */
     public WatchPlan noPuts() {
         return with(create.toBuilder().setNoPut(true));
     }
 
-    /** Without deletions. */
+    /** Omits delete events. */
     public WatchPlan noDeletes() {
         return with(create.toBuilder().setNoDelete(true));
     }
 
-    /** Tells progress when nothing happened for this long: 100 ms to 1 hour; 1 minute if not set. */
+    /** Sends a progress notification after this long without events: 100 ms to 1 hour. The default is 1 minute. */
     public WatchPlan progressEvery(Duration interval) {
         if (interval.compareTo(Limits.PROGRESS_INTERVAL_MIN) < 0
                 || interval.compareTo(Limits.PROGRESS_INTERVAL_MAX) > 0) {
@@ -96,14 +96,17 @@ public final class WatchPlan {
     }
 
     /**
-     * Delivers the changes of a large revision in parts, as they come. Without, they are put together first, and a
-     * revision with more than 64 MiB of changes ends the watch with RESULT_TOO_LARGE.
+     * Delivers the events of a large revision in fragments, as they arrive. By default the client reassembles them, and
+     * a revision with more than 64 MiB of events closes the watch with RESULT_TOO_LARGE.
      */
     public WatchPlan fragments() {
         return new WatchPlan(scope, create, resnapshot, true, executor);
     }
 
-    /** When history was compacted away under the watch, starts over with a snapshot instead of closing with COMPACTED. */
+    /**
+     * If the watch falls behind the compaction revision, restarts it with a snapshot instead of closing it with
+     * COMPACTED.
+     */
     public WatchPlan resnapshotWhenCompacted() {
         return new WatchPlan(scope, create, true, fragments, executor);
     }
@@ -113,7 +116,7 @@ public final class WatchPlan {
         return new WatchPlan(scope, create, resnapshot, fragments, Objects.requireNonNull(wanted, "wanted"));
     }
 
-    /** Starts the watch. It goes on, through failures, until it is closed or cannot go on. */
+    /** Starts the watch. It resumes after failures, until it is closed or gets a permanent error. */
     public Watch start(WatchListener listener) {
         WatchStreams streams = scope.connection.watches();
         Watching watching = new Watching(this, Objects.requireNonNull(listener, "listener"), streams);

@@ -8,14 +8,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far one watch has come: what it must be asked for next, and which of the events that come are new.
+ * Tracks the position of one watch: the revision to resume from, and which incoming events are new.
  *
- * <p>This is what makes a resumed watch ordered, unique and gap-free, also when it broke in the middle of a revision: the
- * member sends that revision again from its first event, in the same order, and those that were delivered are skipped.
- * Knows nothing of streams; not thread-safe.
+ * <p>This keeps a resumed watch ordered, unique and gap-free, even if it was interrupted in the middle of a revision.
+ * The member then resends that revision from its first event, in the same order, and the events that were already
+ * delivered are skipped. Independent of streams; not thread-safe.
  */
 final class WatchPosition {
-    /** Bytes of one revision that are put together before it is delivered. */
+    /** Maximum size of a revision that is reassembled from fragments. */
     static final int MOST_ASSEMBLED_BYTES = 64 * 1024 * 1024;
 
     private final boolean fragments;
@@ -24,9 +24,9 @@ final class WatchPosition {
     private long next;
     /** How many events of {@link #next} were delivered. */
     private long deliveredOfNext;
-    /** How many events of {@link #next} came since the watch was last attached to a stream. */
+    /** How many events of {@link #next} have arrived since the watch was last attached to a stream. */
     private long receivedOfNext;
-    /** Events of {@link #next} that wait for the rest of it; empty if fragments are delivered. */
+    /** Events of {@link #next} that wait for the remaining fragments; empty if fragments are delivered directly. */
     private final List<WatchEvent> assembly = new ArrayList<>();
 
     private long assembledBytes;
@@ -37,7 +37,7 @@ final class WatchPosition {
         this.next = create.getStartRevision();
     }
 
-    /** What to ask of the next stream. */
+    /** Returns the request that resumes the watch on a new stream. */
     WatchCreate attach(WatchCreate create, long watchId) {
         receivedOfNext = 0;
         assembly.clear();
@@ -58,7 +58,7 @@ final class WatchPosition {
         return next;
     }
 
-    /** The member fixed where a watch from "now" starts: from here on it must not start any later. */
+    /** Records the start revision that the member chose for a watch from "now", so that a resume cannot start later. */
     void created(long startRevision) {
         if (!snapshotWanted && next == 0) {
             next = startRevision;
@@ -70,14 +70,17 @@ final class WatchPosition {
         advance(revision + 1);
     }
 
-    /** History was compacted away: all that can be had is what exists now. */
+    /** Restarts with a snapshot, because the history has been compacted. */
     void startOver() {
         snapshotWanted = true;
         next = 0;
         deliveredOfNext = 0;
     }
 
-    /** Whether progress up to this revision is news: not if it is behind what was delivered. */
+    /**
+     * Records a progress notification. Returns false if it must be ignored, for example because it is behind the
+     * delivered events.
+     */
     boolean progress(long revision) {
         if (snapshotWanted || revision + 1 < next || !assembly.isEmpty()) {
             return false;
@@ -87,9 +90,9 @@ final class WatchPosition {
     }
 
     /**
-     * What is to be delivered of a response with events; null if nothing is yet.
+     * Returns the events of a response that are ready for delivery; null if there are none yet.
      *
-     * @throws RevisionTooLarge if a revision has more than can be put together
+     * @throws RevisionTooLarge if a revision is too large to reassemble
      */
     @Nullable
     WatchEvents events(WatchResponse response) throws RevisionTooLarge {
@@ -156,7 +159,7 @@ final class WatchPosition {
         assembledBytes = 0;
     }
 
-    /** One revision has more changes than are put together. */
+    /** Thrown if the events of one revision are too large to reassemble. */
     static final class RevisionTooLarge extends Exception {
         private static final long serialVersionUID = 1L;
 

@@ -18,11 +18,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One bidirectional call that carries watches. It asks for as many responses as it may still hold, so that a slow listener
- * holds up the member, not memory. Used only within {@link WatchStreams}' synchronization context.
+ * A bidirectional stream that multiplexes watches. It requests only as many responses as it can buffer, so a slow
+ * listener causes backpressure instead of memory growth. Used only within the synchronization context of
+ * {@link WatchStreams}.
  */
 final class WatchStream extends ClientCall.Listener<WatchResponse> {
-    /** Responses that may be under way or wait for listeners. */
+    /** The flow-control window: the number of responses that may be in flight or waiting for listeners. */
     static final int WINDOW = 32;
 
     private final WatchStreams streams;
@@ -97,7 +98,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         }
     }
 
-    /** A response that it held was delivered or dropped. */
+    /** Returns the credit of a response that was delivered or dropped. */
     void giveBack() {
         held--;
         if (!closed) {
@@ -105,17 +106,17 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         }
     }
 
-    /** Whether nothing can come any more until a listener goes on. */
+    /** Whether the window is used up, so that nothing arrives until a listener makes progress. */
     boolean full() {
         return held >= WINDOW;
     }
 
-    /** Whether it was held up is known now, and may be asked again. */
+    /** Records that the check for a slow listener has finished, so that another one may start. */
     void checked() {
         checking = false;
     }
 
-    /** The watch whose listener holds most. */
+    /** The watch with the most undelivered responses. */
     private @Nullable Watching slowest() {
         @Nullable Watching slowest = null;
         for (Watching watching : watches.values()) {
@@ -143,11 +144,11 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         }
         Watching watching = closed ? null : watches.get(response.getWatchId());
         if (watching == null) {
-            giveBack(); // Of a watch that has left this stream.
+            giveBack(); // The watch has left this stream.
         } else {
             watching.received(response, this);
         }
-        // Its own stream a watch may hold up as long as it likes.
+        // A watch may block a dedicated stream indefinitely.
         if (full() && !dedicated && !checking && !closed && watches.size() > 1) {
             Watching slowest = slowest();
             if (slowest != null) {

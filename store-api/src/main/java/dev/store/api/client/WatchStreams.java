@@ -12,23 +12,23 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watches of a client and the streams that carry them: as few as possible, but one of its own for a watch whose
- * listener holds the others up. When a stream ends, its watches go on together on another.
+ * Assigns the watches of a client to streams. Watches share as few streams as possible, but a watch whose slow listener
+ * blocks others gets a dedicated stream. When a stream fails, its watches resume together on another one.
  *
- * <p>Everything here happens within one synchronization context: no locks, no blocking, no listener is called.
+ * <p>All code runs in one synchronization context, without locks, blocking or calls to listeners.
  */
 final class WatchStreams {
     /** Older servers accept no more, and the watches of one stream share one member and one flow-control window. */
     private static final int WATCHES_PER_STREAM = 1_000;
 
     private static final Backoff BACKOFF = new Backoff(50_000_000L, 2_000_000_000L);
-    /** A listener may hold up its neighbours this long. */
+    /** How long a slow listener may block the other watches of its stream. */
     private static final long PATIENCE_NANOS = 500_000_000L;
 
-    /** How often watches look whether the client asks another member by now. */
+    /** The interval at which watches check whether the client has moved to another member. */
     private static final Backoff LOOKS = new Backoff(1_200_000_000_000L, 1_200_000_000_000L);
 
-    /** Whoever replaces tokens may be late; a member that has served before is asked again for so long. */
+    /** How long a watch that used to work retries after UNAUTHENTICATED, because a token rotation may be late. */
     private static final long NEW_TOKEN_NANOS = 60_000_000_000L;
 
     private final Connection connection;
@@ -78,7 +78,7 @@ final class WatchStreams {
             return;
         }
         if (watching.waiting() > 2 * WatchStream.WINDOW) {
-            // Each new stream brings a window of responses; a listener that does not go on must not collect them.
+            // Each new stream delivers a window of responses, which must not pile up behind a blocked listener.
             connection.timer().after(PATIENCE_NANOS, () -> context.execute(() -> attach(watching)));
             return;
         }
@@ -120,8 +120,8 @@ final class WatchStreams {
     }
 
     /**
-     * Takes watches to the member that the client asks now. A stream never ends by itself, so after restarts of all members the
-     * last one would have none for ever.
+     * Moves watches to the member that the client currently uses. Streams never close on their own, so after a rolling
+     * restart the last member would otherwise never get any watches.
      */
     void follow() {
         Endpoint present = connection.endpoints().pick(null);
@@ -134,7 +134,7 @@ final class WatchStreams {
         }
     }
 
-    /** A stream has brought something. */
+    /** Records that a stream has delivered a response. */
     void alive(WatchStream stream) {
         served = true;
         if (failures != 0 || failed != null) {
@@ -145,7 +145,7 @@ final class WatchStreams {
         stream.endpoint().succeeded();
     }
 
-    /** A stream has ended; its watches go on elsewhere if that can help. */
+    /** Handles a closed stream. Its watches resume on another one unless the error is permanent. */
     void ended(WatchStream stream, boolean expected, List<Watching> left, StoreException cause) {
         shared.remove(stream);
         if (expected || left.isEmpty()) {
@@ -177,7 +177,9 @@ final class WatchStreams {
         }
     }
 
-    /** Puts watches on a stream again, after a pause unless this is the first failure and there is another member. */
+    /**
+     * Resumes watches: immediately if there is a member that has not been tried yet, otherwise after a backoff delay.
+     */
     void attachLater(List<Watching> left) {
         if (failures < connection.endpoints().size()
                 && failed != null
@@ -189,8 +191,8 @@ final class WatchStreams {
     }
 
     /**
-     * A stream holds all it may, most of it for {@code slowest}. If that one has hardly gone on after a while, it gets a
-     * stream of its own.
+     * Handles a stream whose window is used up, mostly by {@code slowest}. If that watch makes little progress within
+     * the grace period, it gets a dedicated stream.
      */
     void full(WatchStream stream, Watching slowest) {
         long before = slowest.delivered();
@@ -208,7 +210,7 @@ final class WatchStreams {
                         }));
     }
 
-    /** The member of this stream will not serve a watch now, which so goes on elsewhere, as will new ones. */
+    /** Moves a watch that this stream's member cannot serve right now to another member. New watches go there too. */
     void leave(Watching watching, WatchStream stream, StoreException cause) {
         shared.remove(stream);
         stream.endpoint().failed(cause.code(), stream.channel());
@@ -218,7 +220,7 @@ final class WatchStreams {
         attachLater(List.of(watching));
     }
 
-    /** A watch has ended; a stream without watches ends too. */
+    /** Removes a closed watch, and closes its stream if no watches are left. */
     void remove(Watching watching, @Nullable WatchStream stream) {
         watches.remove(watching);
         if (stream != null) {

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch: it stands between the streams that carry it, one after the other, and its listener. Its fields are used only
- * within {@link WatchStreams}' synchronization context.
+ * A resumable watch, which connects its listener to the successive streams that carry it. Its fields are used only
+ * within the synchronization context of {@link WatchStreams}.
  */
 final class Watching implements Watch {
     private final WatchPlan plan;
@@ -38,7 +38,7 @@ final class Watching implements Watch {
         this.delivery = new Delivery(streams.executorFor(plan.chosenExecutor()), streams::giveBack, this::broken);
     }
 
-    /** Whether it had a shared stream held up once, and so gets its own. */
+    /** Whether this watch has ever blocked a shared stream, and therefore gets a dedicated one. */
     boolean slow() {
         return slow;
     }
@@ -47,12 +47,12 @@ final class Watching implements Watch {
         return ended;
     }
 
-    /** How many calls wait for the listener. */
+    /** The number of pending listener calls. */
     int waiting() {
         return delivery.waiting();
     }
 
-    /** How many calls the listener was given. */
+    /** The number of completed listener calls. */
     long delivered() {
         return delivery.delivered();
     }
@@ -74,23 +74,23 @@ final class Watching implements Watch {
         }
     }
 
-    /** The stream is gone. */
+    /** Handles the loss of the stream. */
     void detached(StoreException cause) {
         stream = null;
-        // Told once, and not at all to a listener that does not listen: connections may fail for as long as it sleeps.
+        // Notify once, and skip a blocked listener: repeated connection failures would grow its queue without bound.
         if (!interrupted && delivery.waiting() <= 2 * WatchStream.WINDOW) {
             interrupted = true;
             delivery.add(() -> listener.onInterrupted(cause), null);
         }
     }
 
-    /** Leaves a stream that it holds up, for one of its own, where it goes on. */
+    /** Moves from the shared stream that this watch blocks to a dedicated one. */
     void moveAway() {
         slow = true;
         moveOn();
     }
 
-    /** Leaves its stream for another, where it goes on without a word to the listener. */
+    /** Moves to another stream without notifying the listener. */
     void moveOn() {
         WatchStream held = stream;
         stream = null;
@@ -117,7 +117,7 @@ final class Watching implements Watch {
         }
     }
 
-    /** What the listener is told of a response; null if nothing. */
+    /** The listener call for a response; null if there is none. */
     private @Nullable Runnable call(WatchResponse response, WatchStream from) throws WatchPosition.RevisionTooLarge {
         if (response.hasCanceled()) {
             from.forget(watchId);
@@ -210,7 +210,7 @@ final class Watching implements Watch {
         }
     }
 
-    /** Ends the watch, after what waits for the listener or at once. */
+    /** Closes the watch, either immediately or after the pending listener calls. */
     void end(@Nullable StoreException cause, boolean atOnce) {
         if (ended) {
             return;

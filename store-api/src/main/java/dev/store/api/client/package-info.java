@@ -1,8 +1,8 @@
 /**
- * The Java client: {@link dev.store.api.client.StoreClient} and the values it takes and gives.
+ * The Java client: {@link dev.store.api.client.StoreClient} with its request and response types.
  *
- * <p>Requests are immutable, calls answer with {@link java.util.concurrent.CompletableFuture}, and every answer carries
- * the revision at which it was true.
+ * <p>Requests are immutable, and calls return a {@link java.util.concurrent.CompletableFuture}. The response types are
+ * named {@code *Answer}, and each carries the revision that it reflects.
  */
 @NullMarked
 package dev.store.api.client;

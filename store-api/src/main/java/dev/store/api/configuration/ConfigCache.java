@@ -25,10 +25,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The versions that were given last, one file each, for a start without the cluster. A file is replaced as a whole, and one
- * that is not what was written is passed over.
+ * The on-disk cache of the last delivered versions, one file per entry, which lets an application start without the
+ * cluster. Files are replaced atomically, and corrupt files are ignored.
  *
- * <p>Form: eight bytes that say what it is, SHA-256 of the rest, the entry as a protobuf message.
+ * <p>File format: an eight-byte magic number, the SHA-256 of the rest, and the entry as a protobuf message.
  */
 final class ConfigCache {
     private static final byte[] MAGIC = "STORECF1".getBytes(StandardCharsets.US_ASCII);
@@ -39,7 +39,7 @@ final class ConfigCache {
 
     private final Path folder;
     private final CacheMarkers markers;
-    /** Two instances may have been given one folder: what they write at the same moment must not mix. */
+    /** A unique suffix for temporary files, so that instances that share a directory do not mix their writes. */
     private final String partSuffix = "." + ProcessHandle.current().pid() + "-" + WRITERS.incrementAndGet() + ".part";
 
     ConfigCache(Path folder, String namespace) {
@@ -75,8 +75,8 @@ final class ConfigCache {
     }
 
     /**
-     * Writes a version in place of the one before, unless it is there already; a failure is the listener's to see, not that of
-     * the subscription.
+     * Replaces the cached version of an entry, unless it is unchanged. A failure is reported to the listener, and does
+     * not close the subscription.
      */
     void write(ConfigVersion version) {
         ConfigVersion present = readable(file(version.name()));
@@ -85,9 +85,9 @@ final class ConfigCache {
         }
         if (present != null && isNamesake(present.name(), version.name())) {
             throw new UncheckedIOException(
-                    "cannot keep " + version.name() + " in " + folder,
+                    "cannot cache " + version.name() + " in " + folder,
                     new IOException(
-                            "its file is that of " + present.name() + " (expected: a file system that knows case)"));
+                            "its file is that of " + present.name() + " (expected: a case-sensitive file system)"));
         }
         byte[] entry = version.toProto().toByteArray();
         ByteBuffer file = ByteBuffer.allocate(MAGIC.length + HASH_BYTES + entry.length);
@@ -103,15 +103,16 @@ final class ConfigCache {
                 if (present != null) {
                     channel.force(true);
                 }
-                // Where nothing is lost if the power goes, nobody waits for the disk: these may be thousands.
+                // A new file is not synced: a power failure loses no earlier version, and there may be thousands of
+                // files.
             }
             Files.move(part, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot keep " + version.name() + " in " + folder, e);
+            throw new UncheckedIOException("cannot cache " + version.name() + " in " + folder, e);
         }
     }
 
-    /** Whether two entries share a file where names have no case, as on macOS and Windows. */
+    /** Whether two entries share a file on a case-insensitive file system, as on macOS and Windows. */
     private static boolean isNamesake(ConfigName one, ConfigName other) {
         return !one.equals(other) && one.toString().equalsIgnoreCase(other.toString());
     }
@@ -128,7 +129,7 @@ final class ConfigCache {
         }
     }
 
-    /** All versions that are whole, marked as stale. */
+    /** Returns all intact versions, marked as stale. */
     List<ConfigVersion> read() {
         List<ConfigVersion> versions = new ArrayList<>();
         for (Path file : files()) {
@@ -140,7 +141,7 @@ final class ConfigCache {
         return versions;
     }
 
-    /** Files that may hold versions, in order. Another instance may write and remove some at the same moment. */
+    /** The cache files, sorted. Another instance may write and remove files concurrently. */
     private List<Path> files() {
         List<Path> files = new ArrayList<>();
         for (Path group : listed(folder)) {
@@ -169,14 +170,14 @@ final class ConfigCache {
         return children;
     }
 
-    /** Removes a file if it is one of ours: whatever else lies there is somebody else's. */
+    /** Removes a file if it is a valid cache file. Other files in the directory are left alone. */
     void sweep(ConfigName name) {
         if (readable(file(name)) != null) {
             remove(name);
         }
     }
 
-    /** The entries that there seem to be files of. */
+    /** The entries that have a file, whether or not it is intact. */
     List<ConfigName> names() {
         return files().stream()
                 .map(file -> {
@@ -187,7 +188,9 @@ final class ConfigCache {
                 .toList();
     }
 
-    /** Null for a file that cannot be read either, such as a folder of that name: the others are worth having. */
+    /**
+     * Returns null for a corrupt or unreadable file, such as a directory, so that the other files can still be used.
+     */
     private static @Nullable ConfigVersion readable(Path file) {
         try {
             return read(file);

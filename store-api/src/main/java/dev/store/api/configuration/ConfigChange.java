@@ -4,26 +4,26 @@ import dev.store.api.v1.ConfigChangeKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One step of an entry as this instance is meant to see it.
+ * A change to an entry, as this instance should see it.
  *
- * @param version the version that is meant now; its content is that to run with
- * @param previous the version given before; null if there was none
- * @param kind why it comes
+ * @param version the version that the instance should run now
+ * @param previous the previously delivered version; null if there was none
+ * @param kind why this version is delivered
  */
 public record ConfigChange(ConfigVersion version, @Nullable ConfigVersion previous, Kind kind) {
-    /** Why a version comes. */
+    /** The reason why a version is delivered. */
     public enum Kind {
-        /** It follows the one before. */
+        /** The next version in order. */
         NEXT,
-        /** It was there when the subscription began. */
+        /** The current version at the start of the subscription. */
         PRESENT,
-        /** It is the present one; versions between are no longer kept. */
+        /** The current version. Intermediate versions are no longer retained. */
         GAP,
-        /** It is the present one; versions between were left out, for this listener was too slow. */
+        /** The current version. Intermediate versions were skipped because the listener was too slow. */
         LAGGED,
-        /** It is an older one that is meant again: a gray release has ended for this instance. */
+        /** An older version that applies again, because a canary release no longer selects this instance. */
         REVERTED,
-        /** It is from the local file, for no member could be reached. */
+        /** A version from the local cache, because no member could be reached. */
         CACHED
     }
 

@@ -34,7 +34,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Configuration entries of one namespace. Thread-safe. Entries are named {@code group/name}. */
+/**
+ * The configuration API of one namespace. Entries are named {@code group/name}. Thread-safe.
+ *
+ * <p>Names in this API call a canary release "gray", and the rollout status "receipts".
+ */
 public final class ConfigClient {
     private static final Duration POLL = Duration.ofMillis(200);
 
@@ -51,24 +55,27 @@ public final class ConfigClient {
         return get(ConfigGetRequest.newBuilder().setKey(key(entry)));
     }
 
-    /** A version of an entry; VERSION_NOT_FOUND if it is no longer kept. */
+    /** A version of an entry; VERSION_NOT_FOUND if it is no longer retained. */
     public CompletableFuture<ConfigVersion> get(String entry, long version) {
         return get(ConfigGetRequest.newBuilder().setKey(key(entry)).setVersion(version));
     }
 
-    /** The newest version, with its content also as a tree, so that {@link ConfigVersion#values} works for all formats. */
+    /**
+     * The newest version with its parsed content, so that {@link ConfigVersion#values} also works for YAML and TOML.
+     */
     public CompletableFuture<ConfigVersion> structured(String entry) {
         return get(ConfigGetRequest.newBuilder().setKey(key(entry)).setWithJson(true));
     }
 
-    /** The newest version with placeholders replaced; PLACEHOLDER_UNRESOLVED names one that cannot be. */
+    /** The newest version with its placeholders resolved; PLACEHOLDER_UNRESOLVED if one cannot be resolved. */
     public CompletableFuture<ConfigVersion> resolved(String entry) {
         return get(ConfigGetRequest.newBuilder().setKey(key(entry)).setResolve(true));
     }
 
     /**
-     * The version that an instance is meant to see, with placeholders replaced by the values that this instance is meant to see. Fails
-     * with PLACEHOLDER_UNRESOLVED if a value is missing. The result also has its {@linkplain ConfigVersion#json JSON form}.
+     * The version that an instance should see, with placeholders resolved to the values that this instance should see.
+     * Fails with PLACEHOLDER_UNRESOLVED if a value is missing. The result also has its {@linkplain ConfigVersion#json
+     * JSON form}.
      */
     public CompletableFuture<ConfigVersion> resolved(String entry, Identity instance) {
         return get(ConfigGetRequest.newBuilder()
@@ -78,7 +85,7 @@ public final class ConfigClient {
                 .setWithJson(true));
     }
 
-    /** The version that an instance is meant to see. */
+    /** The version that an instance should see, taking a canary release into account. */
     public CompletableFuture<ConfigVersion> seenBy(String entry, Identity instance) {
         return get(ConfigGetRequest.newBuilder().setKey(key(entry)).setSeenBy(instance.toProto()));
     }
@@ -96,7 +103,7 @@ public final class ConfigClient {
         return publish(Release.of(draft));
     }
 
-    /** Publishes entries, all at one revision or none. */
+    /** Publishes entries atomically, at one revision. */
     public CompletableFuture<Published> publish(Release release) {
         return calls.mutation(
                         ConfigGrpc.getPublishMethod(),
@@ -113,7 +120,7 @@ public final class ConfigClient {
 
     /** Publishes the content of an old version as a new one. */
     public CompletableFuture<Published> rollback(String entry, long toVersion, String comment) {
-        // Here, so that a name that is none is refused before a mutation has begun.
+        // Parse the name first, so that an invalid one is rejected before the write starts.
         ConfigKey key = key(entry);
         return calls.mutation(
                         ConfigGrpc.getRollbackMethod(),
@@ -131,7 +138,7 @@ public final class ConfigClient {
                 .thenApply(response -> Published.of(response.getHeader(), response.getOutcomesList()));
     }
 
-    /** Deletes an entry; its versions stay readable as long as they are kept. */
+    /** Deletes an entry. Its versions stay readable as long as they are retained. */
     public CompletableFuture<Published> delete(String entry) {
         ConfigKey key = key(entry);
         return calls.mutation(
@@ -148,7 +155,7 @@ public final class ConfigClient {
                 .thenApply(response -> Published.of(response.getHeader(), response.getOutcomesList()));
     }
 
-    /** The versions kept of an entry without their contents, the newest first; at most 1,000. */
+    /** Lists up to 1,000 retained versions of an entry, newest first, without content. */
     public CompletableFuture<List<ConfigVersion>> history(String entry) {
         ConfigHistoryRequest request = ConfigHistoryRequest.newBuilder()
                 .setNamespace(calls.namespace())
@@ -175,7 +182,7 @@ public final class ConfigClient {
                 .thenApply(ConfigDiffResponse::getUnified);
     }
 
-    /** All entries of a group without their contents, in order; an empty group means all entries of the namespace. */
+    /** Lists the entries of a group in order, without content. An empty group means the whole namespace. */
     public CompletableFuture<List<ConfigVersion>> list(String group) {
         return list(
                 ConfigListRequest.newBuilder()
@@ -219,9 +226,9 @@ public final class ConfigClient {
     }
 
     /**
-     * Releases a content to the instances that a rule chooses.
+     * Starts a canary release to the instances that a rule selects.
      *
-     * @return its version
+     * @return the number of the canary version
      */
     public CompletableFuture<Long> startGray(Draft draft, GrayRule rule) {
         return calls.mutation(
@@ -240,7 +247,7 @@ public final class ConfigClient {
     }
 
     /**
-     * Makes the gray version of an entry the newest one.
+     * Promotes the canary version of an entry to the newest version.
      *
      * @return its number
      */
@@ -249,9 +256,9 @@ public final class ConfigClient {
     }
 
     /**
-     * Ends the gray release of an entry; all see the newest version again.
+     * Aborts the canary release of an entry, so that all instances see the newest version again.
      *
-     * @return the number of the gray version
+     * @return the number of the canary version
      */
     public CompletableFuture<Long> abortGray(String entry) {
         return endGray(ConfigGrpc.getAbortGrayMethod(), entry);
@@ -271,7 +278,7 @@ public final class ConfigClient {
                 .thenApply(ConfigGrayResponse::getVersion);
     }
 
-    /** Which subscriber runs which version of an entry. */
+    /** Returns the rollout status of an entry: the version that each subscriber runs. */
     public CompletableFuture<Receipts> receipts(String entry) {
         return receipts(entry, false);
     }
@@ -286,16 +293,17 @@ public final class ConfigClient {
     }
 
     /**
-     * Completes once every subscriber of an entry runs the version that is meant for it; fails with DEADLINE_EXCEEDED and
-     * the names of those that do not.
+     * Completes once every subscriber of an entry runs its target version. On timeout, fails with DEADLINE_EXCEEDED and
+     * names the subscribers that are behind.
      */
     public CompletableFuture<Receipts> awaitReceipts(String entry, Duration patience) {
         return awaitReceipts(entry, false, System.nanoTime() + patience.toNanos());
     }
 
     /**
-     * The same for those subscribers only that the gray release under way chooses. Before a promotion this is what counts:
-     * the others may well fail with the version that is to be replaced.
+     * Like {@link #awaitReceipts(String, Duration)}, but only for the subscribers that the active canary release
+     * selects. Use this before a promotion, because the other subscribers may be failing on the version that is being
+     * replaced.
      */
     public CompletableFuture<Receipts> awaitGrayReceipts(String entry, Duration patience) {
         return awaitReceipts(entry, true, System.nanoTime() + patience.toNanos());
@@ -313,7 +321,7 @@ public final class ConfigClient {
                         .toList();
                 return CompletableFuture.failedFuture(new StoreException(
                         ErrorCode.DEADLINE_EXCEEDED,
-                        "receipts of " + entry + ": subscribers behind " + late + ", members silent "
+                        "rollout of " + entry + ": subscribers behind " + late + ", unresponsive members "
                                 + receipts.silentMembers() + " (expected: none)"));
             }
             CompletableFuture<Boolean> pause = new CompletableFuture<>();
@@ -322,7 +330,7 @@ public final class ConfigClient {
         });
     }
 
-    /** What to follow, to be {@linkplain ConfigPlan#start started}. */
+    /** Returns a builder for a subscription; see {@link ConfigPlan#start}. */
     public ConfigPlan follow() {
         return new ConfigPlan(calls);
     }

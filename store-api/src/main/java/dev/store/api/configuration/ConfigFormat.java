@@ -2,7 +2,7 @@ package dev.store.api.configuration;
 
 import dev.store.api.v1.ConfigType;
 
-/** What the content of an entry is; it is checked when it is published. */
+/** The format of an entry's content, which is validated on publication. */
 public enum ConfigFormat {
     TEXT(ConfigType.CONFIG_TYPE_TEXT),
     JSON(ConfigType.CONFIG_TYPE_JSON),

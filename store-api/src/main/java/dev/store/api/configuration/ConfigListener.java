@@ -4,26 +4,30 @@ import dev.store.api.error.StoreException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Is told what happens to entries; called on a thread of its own, one call at a time, and may block. A version counts as
- * running, for receipts, once {@link #onChange} has returned; what it throws is what the receipt says.
+ * Receives the changes of a configuration subscription. Its methods are called one at a time on a worker thread, and
+ * may block. A version is reported as running in the rollout status once {@link #onChange} returns. If that method
+ * throws, the exception is reported instead.
  */
 public interface ConfigListener {
-    /** A version of an entry: the present one first, then each that follows, in order. */
+    /** Receives a version of an entry: first the current one, then each new one in order. */
     void onChange(ConfigChange change);
 
-    /** All that was there at the beginning has been given; called again after each reconnection. */
+    /** Called when the initial state has been delivered, and again after each reconnection. */
     default void onInStep() {}
 
-    /** The connection is lost, and another member is looked for by itself; what was given stays true enough to run on. */
+    /**
+     * The connection was lost. The client reconnects automatically, and the application can keep using its current
+     * versions.
+     */
     default void onInterrupted(StoreException cause) {}
 
-    /** A version runs, but could not be written to the local files; the one before may still be there. */
+    /** A version was delivered but could not be written to the local cache, which may still hold the previous one. */
     default void onCacheFailure(RuntimeException cause) {}
 
     /**
-     * Nothing comes any more.
+     * Called last, when the subscription has closed.
      *
-     * @param cause why; null if it was closed
+     * @param cause the reason; null if the application closed it
      */
     default void onClosed(@Nullable StoreException cause) {}
 }

@@ -8,7 +8,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** What to follow, and as whom. Immutable: each method gives another one. Without entries and groups: the namespace. */
+/**
+ * The request builder of a configuration subscription. Without entries or groups, it subscribes to the whole namespace.
+ * Immutable; each method returns a new one.
+ */
 public final class ConfigPlan {
     private static final Duration CACHE_AFTER = Duration.ofSeconds(3);
 
@@ -32,36 +35,36 @@ public final class ConfigPlan {
         return new ConfigPlan(calls, changed.build(), cache, cacheAfter);
     }
 
-    /** Also this entry, {@code group/name}; it need not exist yet. */
+    /** Adds an entry, {@code group/name}, which need not exist yet. */
     public ConfigPlan entry(String entry) {
         return with(subscription.toBuilder().addEntries(ConfigName.of(entry).toKey()));
     }
 
-    /** Also all entries of this group. */
+    /** Adds all entries of a group. */
     public ConfigPlan group(String group) {
         return with(subscription.toBuilder().addGroups(group));
     }
 
-    /** Who follows: decides which version is meant during a gray release, and whose receipts these are. */
+    /** Sets the subscriber's identity, which canary rules select by and which appears in the rollout status. */
     public ConfigPlan as(Identity identity) {
         return with(subscription.toBuilder().setInstance(identity.toProto()));
     }
 
     /**
-     * Keeps what was given last in this folder, and begins with it if no member answers in time, so that an instance can
-     * start while the whole cluster is down. One folder for each instance. The files are used only if an earlier run has saved all
-     * followed entries; until then, the subscription waits for the cluster.
+     * Caches the delivered versions in this directory, and starts from the cache if no member responds in time. An
+     * instance can then start while the whole cluster is down. Use one directory per instance. The cache is used only
+     * if an earlier run has saved all subscribed entries; until then, the subscription waits for the cluster.
      */
     public ConfigPlan cachedIn(Path folder) {
         return new ConfigPlan(calls, subscription, new ConfigCache(folder, calls.namespace()), cacheAfter);
     }
 
-    /** How long to wait for a member before beginning with the local files; 3 s unless it is said. */
+    /** Sets how long to wait for a member before starting from the cache. The default is 3 s. */
     public ConfigPlan cacheAfter(Duration patience) {
         return new ConfigPlan(calls, subscription, cache, patience);
     }
 
-    /** Begins. */
+    /** Starts the subscription. */
     public ConfigSubscriber start(ConfigListener listener) {
         ConfigSubscriber subscriber = new ConfigSubscriber(
                 calls, subscription.toBuilder().setNamespace(calls.namespace()).build(), listener, cache);
@@ -70,17 +73,18 @@ public final class ConfigPlan {
     }
 
     /**
-     * Begins, and holds the newest versions for typed access; completes when all that is there was given, from the cluster
-     * or, marked as stale, from the local files.
+     * Starts the subscription and returns a view of the newest versions with typed access. The view is ready once the
+     * initial state has been loaded from the cluster or, marked as stale, from the cache.
      */
     public LiveConfig open() {
         return new LiveConfig(this);
     }
 
     /**
-     * Begins, and waits until all that is there was given, so that no value is taken for missing that only has not come yet.
+     * Starts the subscription and waits for the initial state, so that a value that has not arrived yet is not mistaken
+     * for a missing one.
      *
-     * @throws StoreException with DEADLINE_EXCEEDED if that takes longer; then nothing is followed
+     * @throws StoreException with DEADLINE_EXCEEDED on timeout; the subscription is then closed
      */
     public LiveConfig open(Duration patience) throws InterruptedException {
         LiveConfig opened = open();
@@ -95,8 +99,8 @@ public final class ConfigPlan {
         if (!ready) {
             throw new StoreException(
                     ErrorCode.DEADLINE_EXCEEDED,
-                    "configuration: not given within " + patience.toMillis()
-                            + " ms (expected: a member that answers, or what an earlier run has left with cachedIn)");
+                    "configuration: not loaded within " + patience.toMillis()
+                            + " ms (expected: a reachable member, or a cache from an earlier run with cachedIn)");
         }
         return opened;
     }

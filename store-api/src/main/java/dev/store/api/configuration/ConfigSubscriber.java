@@ -21,19 +21,23 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A subscription under way. When its member fails, it goes on at another one with what followed the versions that it has, so
- * that none is missed or given twice. Thread-safe.
+ * A running configuration subscription. If its member fails, it resumes on another member after the versions that it
+ * already has, so that none is missed or delivered twice. Thread-safe.
  */
 public final class ConfigSubscriber implements AutoCloseable {
-    /** Messages that may wait for the listener; past that, the stream is let go, and taken up again when they are done. */
+    /**
+     * Maximum number of messages queued for the listener. Beyond that, the stream is closed until the queue is drained.
+     */
     private static final int MAX_WAITING = 256;
 
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(50), Duration.ofSeconds(2));
-    /** Members come back, and the client moves: once in a while its subscriptions follow. */
+    /**
+     * The interval at which the subscription reconnects, so that it follows the client to a member that has come back.
+     */
     private static final Backoff STAY = Backoff.of(Duration.ofMinutes(30), Duration.ofMinutes(30));
 
     private static final int MAX_FAILURE_CHARACTERS = 1_000;
-    /** What is around a subscription in its message. */
+    /** Allowance for the envelope of the subscription request. */
     private static final int HEAD_BYTES = 64;
 
     private final Calls calls;
@@ -54,11 +58,11 @@ public final class ConfigSubscriber implements AutoCloseable {
     // Only touched by the tasks, one at a time.
     private final Map<ConfigName, ConfigVersion> given = new HashMap<>();
     private final Map<ConfigName, String> failed = new HashMap<>();
-    /** What came from the local files, or of an earlier stream, and was not confirmed by the cluster yet. */
+    /** Versions from the cache or an earlier stream that the cluster has not confirmed yet. */
     private final Map<ConfigName, ConfigVersion> unconfirmed = new HashMap<>();
 
     private Runnable cancelMove = () -> {};
-    /** Whether the local files hold nothing any more that the cluster does not have. */
+    /** Whether entries that the cluster no longer has were removed from the cache. */
     private boolean swept;
 
     ConfigSubscriber(
@@ -77,12 +81,12 @@ public final class ConfigSubscriber implements AutoCloseable {
         }
     }
 
-    /** Completes when all that is there was given once, from the cluster or from the local files. */
+    /** Completes when the initial state has been delivered, from the cluster or from the cache. */
     public CompletableFuture<Void> begun() {
         return begun;
     }
 
-    /** Ends it; the listener is told, and nothing comes after that. */
+    /** Closes the subscription. The listener gets {@link ConfigListener#onClosed}, and nothing after that. */
     @Override
     public void close() {
         end(null);
@@ -109,12 +113,12 @@ public final class ConfigSubscriber implements AutoCloseable {
                             ? cause
                             : new StoreException(ErrorCode.CANCELED, "subscription: closed (expected: open)"));
             while (files != null && files.writeSome()) {
-                // What was given until now is there at the next start.
+                // Flush the cache, so that the next start finds every delivered version.
             }
         });
     }
 
-    /** Runs something on the thread of the listener, after the changes that wait for it. */
+    /** Runs an action on the listener's thread, after the pending changes. */
     void tellNow(Runnable call) {
         enqueue(() -> notice(call));
     }
@@ -140,7 +144,7 @@ public final class ConfigSubscriber implements AutoCloseable {
         try {
             calls.workers().execute(this::drain);
         } catch (RejectedExecutionException e) {
-            // The executor was shut down under the subscription, or is full: better late on this thread than never.
+            // The executor is shut down or saturated, so run the tasks on this thread.
             drain();
         }
     }
@@ -168,7 +172,7 @@ public final class ConfigSubscriber implements AutoCloseable {
         }
     }
 
-    /** What goes wrong here and is not the listener's ends the subscription, loudly, rather than its thread. */
+    /** Runs a task. An internal error closes the subscription and is reported, instead of killing the thread. */
     private void guarded(Runnable task) {
         try {
             task.run();
@@ -177,7 +181,9 @@ public final class ConfigSubscriber implements AutoCloseable {
         }
     }
 
-    /** Tells the listener what there is no receipt for: what it throws is the thread's to report, and ends nothing. */
+    /**
+     * Runs a listener callback that has no acknowledgement. Exceptions go to the thread's uncaught exception handler.
+     */
     private static void notice(Runnable call) {
         try {
             call.run();
@@ -187,7 +193,7 @@ public final class ConfigSubscriber implements AutoCloseable {
         }
     }
 
-    /** Begins another stream, at the member that the client asks by now; the listener is told of what is new only. */
+    /** Reconnects to the member that the client currently uses. The listener gets only new versions. */
     void moveOn() {
         if (!calls.closed()) {
             enqueue(this::connect);
@@ -225,13 +231,14 @@ public final class ConfigSubscriber implements AutoCloseable {
     }
 
     /**
-     * What to ask for: what followed the versions that are here. If they are more than a member takes, all that there is
-     * instead, of which the listener is told what differs.
+     * Builds the request that resumes after the known versions. If those exceed the request limits, it requests the
+     * full state instead, and the listener gets only the differences.
      */
     private ConfigSubscription start() {
         ConfigSubscription resumed = resumed();
         if (!fits(resumed)) {
-            // Entries that come and go are many in time; one that was deleted is given again if it comes back.
+            // Deleted entries accumulate over time. They can be dropped, because an entry that is recreated is
+            // delivered anyway.
             given.values().removeIf(ConfigVersion::deleted);
             resumed = resumed();
         }
@@ -244,7 +251,7 @@ public final class ConfigSubscriber implements AutoCloseable {
     }
 
     private ConfigSubscription resumed() {
-        // Not behind what this client has seen or written itself, whichever member answers.
+        // Whichever member responds, the state must be at least as new as what this client has seen or written.
         ConfigSubscription.Builder start = subscription.toBuilder().setAtLeastRevision(calls.seen());
         given.forEach((name, version) ->
                 start.addKnown(ConfigKnown.newBuilder().setKey(name.toKey()).setVersion(version.number())));
@@ -272,7 +279,7 @@ public final class ConfigSubscriber implements AutoCloseable {
                 }
                 failures = 0;
                 if (waiting.size() >= MAX_WAITING) {
-                    // What is left out here comes again: it is not known yet when the next stream begins.
+                    // A dropped message is sent again on the next stream, because its versions are not known yet.
                     overrun = true;
                     streams++;
                     tooMuch = stream;
@@ -289,7 +296,7 @@ public final class ConfigSubscriber implements AutoCloseable {
         public void onEnd(@Nullable StoreException error) {
             StoreException cause = error != null
                     ? error
-                    : new StoreException(ErrorCode.CONNECTION_LOST, "the member ended the stream");
+                    : new StoreException(ErrorCode.CONNECTION_LOST, "the member closed the stream");
             synchronized (ConfigSubscriber.this) {
                 if (closed || number != streams) {
                     return;
@@ -351,7 +358,7 @@ public final class ConfigSubscriber implements AutoCloseable {
     }
 
     private void inStep() {
-        // What was given before, but the cluster no longer has.
+        // Report the deletion of entries that were delivered earlier but no longer exist in the cluster.
         new HashMap<>(unconfirmed).forEach((name, version) -> {
             unconfirmed.remove(name);
             ConfigVersion gone = new ConfigVersion(
@@ -368,21 +375,21 @@ public final class ConfigSubscriber implements AutoCloseable {
             files.sweep(name -> follows(name) && !given.containsKey(name));
             files.complete(subscription);
         }
-        // Another member does not know yet what runs here.
+        // A new member does not know yet which versions this instance runs.
         given.forEach((name, version) -> acknowledge(version, failed.getOrDefault(name, "")));
         begun.complete(null);
         notice(listener::onInStep);
         enqueue(this::writeFiles);
     }
 
-    /** What waits to be written, in turn with what else comes. */
+    /** Writes pending cache files in batches, interleaved with other tasks. */
     private void writeFiles() {
         if (files != null && files.writeSome()) {
             enqueue(this::writeFiles);
         }
     }
 
-    /** Tells the listener; gives what it threw, or an empty text. */
+    /** Calls the listener. Returns the text of its exception, or an empty string on success. */
     private String tell(ConfigChange change) {
         try {
             listener.onChange(change);
@@ -391,7 +398,7 @@ public final class ConfigSubscriber implements AutoCloseable {
             String text = e.toString().replaceAll("[\\p{Cntrl}\\x80-\\x9f]", " ");
             return text.length() > MAX_FAILURE_CHARACTERS ? text.substring(0, MAX_FAILURE_CHARACTERS) : text;
         } finally {
-            // One that leaves its thread interrupted would close the file that is written next.
+            // Clear the interrupt flag, which would otherwise close the next cache file while it is being written.
             boolean unused = Thread.interrupted();
         }
     }
@@ -432,7 +439,7 @@ public final class ConfigSubscriber implements AutoCloseable {
         }
         for (ConfigVersion version : files.read()) {
             if (follows(version.name()) && !given.containsKey(version.name())) {
-                // Not put among the given ones: the cluster is asked for the present state all the same.
+                // Not recorded as known, so that the cluster still sends its current state.
                 unconfirmed.put(version.name(), version);
                 String unused = tell(new ConfigChange(version, null, ConfigChange.Kind.CACHED));
             }

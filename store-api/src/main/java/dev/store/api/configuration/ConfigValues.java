@@ -19,11 +19,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Typed access to structured content. Keys are paths: {@code db.hosts[0].name}; names that hold dots themselves, as those of
+ * Typed access to structured content. Keys are paths such as {@code db.hosts[0].name}. Names that contain dots, as in
  * properties, are found too. Immutable.
  */
 public final class ConfigValues {
-    /** Those of an entry that does not exist. */
+    /** The values of an entry that does not exist. */
     static final ConfigValues NONE = new ConfigValues(null, "null");
 
     private final @Nullable Object root;
@@ -58,7 +58,7 @@ public final class ConfigValues {
         }
         throw new IllegalStateException("content of " + ConfigName.of(entry.getKey()) + " is "
                 + ConfigFormat.of(entry.getType()).name().toLowerCase(Locale.ROOT)
-                + " (expected: json or properties, or yaml or toml that came with its tree)");
+                + " (expected: json or properties, or yaml or toml from a subscription or structured())");
     }
 
     private static Map<String, Object> properties(String text) {
@@ -83,7 +83,7 @@ public final class ConfigValues {
         return Optional.ofNullable(walk(root, key));
     }
 
-    /** A scalar as text, a number as it was written; empty if there is none. */
+    /** A scalar as a string, with a number exactly as it was written; empty if the key is missing. */
     public Optional<String> string(String key) {
         return find(key).map(value -> {
             if (value instanceof Map || value instanceof List) {
@@ -93,7 +93,7 @@ public final class ConfigValues {
         });
     }
 
-    /** The tree with decimals as texts, for few ask: 1.10 is a version to some, and 1.1 to a double. */
+    /** The tree with decimals as strings, parsed lazily. A double would turn a version such as 1.10 into 1.1. */
     private @Nullable Object written() {
         Object known = written;
         if (known == null) {
@@ -103,12 +103,12 @@ public final class ConfigValues {
         return known;
     }
 
-    /** A scalar as text, or another one if there is none. */
+    /** A scalar as a string, or the default if the key is missing. */
     public String string(String key, String otherwise) {
         return string(key).orElse(otherwise);
     }
 
-    /** A whole number, also one that is written as text; or another one if there is none. */
+    /** An integer, which may be written as a string, or the default if the key is missing. */
     public long integer(String key, long otherwise) {
         return string(key)
                 .map(text -> {
@@ -121,7 +121,7 @@ public final class ConfigValues {
                 .orElse(otherwise);
     }
 
-    /** A number, also one that is written as text; or another one if there is none. */
+    /** A number, which may be written as a string, or the default if the key is missing. */
     public double number(String key, double otherwise) {
         return string(key)
                 .map(text -> {
@@ -134,7 +134,7 @@ public final class ConfigValues {
                 .orElse(otherwise);
     }
 
-    /** {@code true} or {@code false}; or another value if there is none. */
+    /** A boolean, or the default if the key is missing. */
     public boolean bool(String key, boolean otherwise) {
         return string(key)
                 .map(text -> switch (text.trim().toLowerCase(Locale.ROOT)) {
@@ -145,7 +145,9 @@ public final class ConfigValues {
                 .orElse(otherwise);
     }
 
-    /** A duration such as {@code 250ms}, {@code 1h30m} or ISO 8601, always with its unit; or another one. */
+    /**
+     * A duration with a unit, such as {@code 250ms}, {@code 1h30m} or ISO 8601, or the default if the key is missing.
+     */
     public Duration duration(String key, Duration otherwise) {
         return string(key).map(text -> duration(key, text.trim())).orElse(otherwise);
     }
@@ -158,7 +160,7 @@ public final class ConfigValues {
         return duration;
     }
 
-    /** The texts of a list, or the parts of a text between commas; empty if there is none. */
+    /** The elements of a list, or of a comma-separated string; empty if the key is missing. */
     public List<String> list(String key) {
         Object value = walk(root, key);
         List<String> texts = new ArrayList<>();
@@ -189,7 +191,7 @@ public final class ConfigValues {
         if (!(node instanceof Map<?, ?> map)) {
             return null;
         }
-        // The longest name first, so that "a.b" of properties is found as such.
+        // Try the longest name first, so that a property named "a.b" is found.
         for (int end = path.length(); end > 0; end = path.lastIndexOf('.', end - 1)) {
             Object child = map.get(path.substring(0, end));
             Object found = child == null ? null : walk(child, withoutDot(path.substring(end)));

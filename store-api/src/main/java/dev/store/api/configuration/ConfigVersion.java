@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One version of an entry. Immutable. */
 public final class ConfigVersion {
-    /** How a version came to be. */
+    /** The operation that created a version. {@code GRAY} is a canary release. */
     public enum Cause {
         PUBLISH,
         ROLLBACK,
@@ -31,12 +31,12 @@ public final class ConfigVersion {
         return ConfigName.of(entry.getKey());
     }
 
-    /** Number of the version, from 1; 0 in a change that says that the entry does not exist for this instance any more. */
+    /** The version number, starting at 1; 0 if the entry no longer exists for this instance. */
     public long number() {
         return entry.getVersion();
     }
 
-    /** What the content is. */
+    /** The format of the content. */
     public ConfigFormat format() {
         return ConfigFormat.of(entry.getType());
     }
@@ -46,7 +46,7 @@ public final class ConfigVersion {
         return entry.getContent().toStringUtf8();
     }
 
-    /** The content; empty where only metadata was asked for. */
+    /** The content; empty if only metadata was requested. */
     public Bytes content() {
         return Bytes.of(entry.getContent());
     }
@@ -56,7 +56,7 @@ public final class ConfigVersion {
         return entry.getJson().toStringUtf8();
     }
 
-    /** Bytes of the content, also where it was not asked for. */
+    /** The size of the content, even if only metadata was requested. */
     public long sizeBytes() {
         return entry.getSizeBytes();
     }
@@ -76,7 +76,7 @@ public final class ConfigVersion {
         return entry.getDescription();
     }
 
-    /** How the version came to be. */
+    /** The operation that created this version. */
     public Cause cause() {
         return switch (entry.getCause()) {
             case CONFIG_CAUSE_ROLLBACK -> Cause.ROLLBACK;
@@ -91,42 +91,42 @@ public final class ConfigVersion {
         return entry.getFromVersion();
     }
 
-    /** Who made it, as the server knows; empty for anonymous. */
+    /** The authenticated principal that created this version; empty for anonymous. */
     public String principal() {
         return entry.getPrincipal();
     }
 
-    /** Who made it, as they said. */
+    /** The author, as given by the publisher. It is not verified. */
     public String author() {
         return entry.getAuthor();
     }
 
-    /** Why, as they said. */
+    /** The publisher's comment on the change. */
     public String comment() {
         return entry.getComment();
     }
 
-    /** Address that it came from. */
+    /** The address that the publish request came from. */
     public String fromAddress() {
         return entry.getFromAddress();
     }
 
-    /** Interface that it came through, such as {@code store.v1}. */
+    /** The API that the publish request came through, such as {@code store.v1}. */
     public String fromInterface() {
         return entry.getFromInterface().isEmpty() ? "store.v1" : entry.getFromInterface();
     }
 
-    /** When, by the leader's clock. */
+    /** When this version was published, by the leader's clock. */
     public Instant publishedAt() {
         return Instant.ofEpochMilli(entry.getPublishedAtMs());
     }
 
-    /** Revision at which it was made. */
+    /** The revision at which this version was created. */
     public long revision() {
         return entry.getRevision();
     }
 
-    /** Whether it is, or was until it was aborted, released to some instances only. */
+    /** Whether this version belongs to an active or aborted canary release. */
     public boolean gray() {
         return entry.getGray();
     }
@@ -136,16 +136,16 @@ public final class ConfigVersion {
         return entry.getDeleted() || entry.getCause() == ConfigCause.CONFIG_CAUSE_DELETE;
     }
 
-    /** Whether it comes from the local file, and the cluster may have a newer one. */
+    /** Whether this version comes from the local cache, so that the cluster may have a newer one. */
     public boolean stale() {
         return stale;
     }
 
     /**
-     * Typed access to the content of JSON and properties, and to that of YAML and TOML where it comes from a subscription or
-     * {@link ConfigClient#structured}.
+     * Typed access to JSON and properties content. It also works for YAML and TOML if the version comes from a
+     * subscription or from {@link ConfigClient#structured}.
      *
-     * @throws IllegalStateException if the content has no such shape
+     * @throws IllegalStateException if the content is not available in structured form
      */
     public ConfigValues values() {
         ConfigValues known = values;

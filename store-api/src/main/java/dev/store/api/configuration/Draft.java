@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.store.api.client.Bytes;
 import dev.store.api.v1.ConfigDraft;
 
-/** An entry to be published. Immutable: each method gives another one. */
+/** An entry to be published. Immutable; each method returns a new one. */
 public final class Draft {
     private final ConfigDraft draft;
 
@@ -12,12 +12,12 @@ public final class Draft {
         this.draft = draft;
     }
 
-    /** Text for an entry, {@code group/name}. */
+    /** Creates a draft of the entry {@code group/name}. */
     public static Draft of(String entry, String content) {
         return of(ConfigName.of(entry), Bytes.of(content));
     }
 
-    /** Bytes of UTF-8 for an entry. */
+    /** Creates a draft from UTF-8 bytes. */
     public static Draft of(ConfigName entry, Bytes content) {
         return new Draft(ConfigDraft.newBuilder()
                 .setKey(entry.toKey())
@@ -25,7 +25,7 @@ public final class Draft {
                 .build());
     }
 
-    /** What the content is; text unless it is said. */
+    /** Sets the format of the content. The default is plain text. */
     public Draft as(ConfigFormat format) {
         return new Draft(draft.toBuilder().setType(format.type()).build());
     }
@@ -35,35 +35,35 @@ public final class Draft {
         return new Draft(draft.toBuilder().putLabels(name, value).build());
     }
 
-    /** What the entry is for. */
+    /** Sets the description of the entry. */
     public Draft description(String description) {
         return new Draft(draft.toBuilder().setDescription(description).build());
     }
 
-    /** Demands that the newest version has this number; 0 demands that the entry does not exist. */
+    /** Compare-and-swap: requires that the newest version has this number. 0 requires that the entry does not exist. */
     public Draft expect(long version) {
         return new Draft(draft.toBuilder().setExpectedVersion(version).build());
     }
 
     /**
-     * Keeps format, labels and description of the newest version, where there is one: what is said of them here counts only
-     * for an entry that does not exist. To change one of them, keep the others by name.
+     * If the entry exists, keeps the format, labels and description of its newest version, and ignores those of this
+     * draft. To change only one of them, use the individual {@code keep} methods for the others.
      */
     public Draft keepMetadata() {
         return new Draft(draft.toBuilder().setKeepMetadata(true).build());
     }
 
-    /** Keeps the format of the newest version, where there is one. */
+    /** If the entry exists, keeps the format of its newest version. */
     public Draft keepFormat() {
         return new Draft(draft.toBuilder().setKeepType(true).build());
     }
 
-    /** Keeps the labels of the newest version, where there is one. */
+    /** If the entry exists, keeps the labels of its newest version. */
     public Draft keepLabels() {
         return new Draft(draft.toBuilder().setKeepLabels(true).build());
     }
 
-    /** Keeps the description of the newest version, where there is one. */
+    /** If the entry exists, keeps the description of its newest version. */
     public Draft keepDescription() {
         return new Draft(draft.toBuilder().setKeepDescription(true).build());
     }

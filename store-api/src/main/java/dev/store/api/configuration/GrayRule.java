@@ -3,7 +3,10 @@ package dev.store.api.configuration;
 import dev.store.api.v1.ConfigGrayRule;
 import java.util.List;
 
-/** Chooses the instances of a gray release: all that is said must hold. Immutable: each method gives another one. */
+/**
+ * A canary rule, which selects the instances of a canary release. An instance must match all of its conditions.
+ * Immutable; each method returns a new one.
+ */
 public final class GrayRule {
     private final ConfigGrayRule rule;
 
@@ -17,7 +20,7 @@ public final class GrayRule {
                 ConfigGrayRule.newBuilder().addAllInstances(List.of(ids)).build());
     }
 
-    /** A share of the instances, 1 to 100. */
+    /** A percentage of the instances, 1 to 100. */
     public static GrayRule percent(int percent) {
         return new GrayRule(ConfigGrayRule.newBuilder().setPercent(percent).build());
     }
@@ -33,7 +36,7 @@ public final class GrayRule {
                 ConfigGrayRule.newBuilder().addAllCidrs(List.of(cidrs)).build());
     }
 
-    /** Only those that another rule chooses too. */
+    /** Adds the conditions of another rule. */
     public GrayRule and(GrayRule other) {
         return new GrayRule(rule.toBuilder().mergeFrom(other.rule).build());
     }

@@ -2,7 +2,10 @@ package dev.store.api.configuration;
 
 import dev.store.api.v1.ConfigInstance;
 
-/** Who reads: decides which version is meant for it during a gray release. Immutable: each method gives another one. */
+/**
+ * The identity of an application instance, which determines the version that it gets during a canary release.
+ * Immutable; each method returns a new one.
+ */
 public final class Identity {
     private final ConfigInstance instance;
 
@@ -10,7 +13,7 @@ public final class Identity {
         this.instance = instance;
     }
 
-    /** An instance with an id, at most 128 characters. Without one (an empty id) there are no receipts. */
+    /** Creates an identity with an id of at most 128 characters. An empty id does not appear in the rollout status. */
     public static Identity of(String id) {
         return new Identity(ConfigInstance.newBuilder().setId(id).build());
     }
@@ -20,7 +23,7 @@ public final class Identity {
         return new Identity(instance.toBuilder().putLabels(name, value).build());
     }
 
-    /** Its IP address, where it is another one than that of the connection. */
+    /** Sets the instance's IP address, if it differs from the connection's source address. */
     public Identity address(String address) {
         return new Identity(instance.toBuilder().setAddress(address).build());
     }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads JSON into plain Java values, so that users of the client need no library for it. */
+/** A small JSON parser that returns plain Java values, so that the client needs no JSON library. */
 final class JsonText {
     private static final int MAX_DEPTH = 500;
 
@@ -26,7 +26,7 @@ final class JsonText {
         return parse(text, false);
     }
 
-    /** As {@link #parse}, but with the texts of decimals instead of doubles. */
+    /** Like {@link #parse}, but returns decimals as strings instead of doubles. */
     static @Nullable Object parseWritten(String text) {
         return parse(text, true);
     }

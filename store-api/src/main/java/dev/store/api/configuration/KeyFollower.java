@@ -3,13 +3,13 @@ package dev.store.api.configuration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Follows one key of one entry, from version to version. Used by one thread at a time. */
+/** Tracks the value of one key across the versions of an entry. Used by one thread at a time. */
 final class KeyFollower implements ConfigListener {
     private final ConfigName entry;
     private final String key;
     private final LiveConfig.KeyListener listener;
     private boolean begun;
-    /** In the last version that could be read. */
+    /** The value in the last version that could be parsed. */
     private @Nullable Object value;
 
     KeyFollower(ConfigName entry, String key, LiveConfig.KeyListener listener) {
@@ -18,7 +18,7 @@ final class KeyFollower implements ConfigListener {
         this.listener = listener;
     }
 
-    /** Tells the value of the present version, if it can be read and has one. */
+    /** Reports the value in the current version, if that can be parsed and has the key. */
     void begin(@Nullable ConfigVersion present) {
         begun = true;
         value = readable(present);
@@ -44,7 +44,7 @@ final class KeyFollower implements ConfigListener {
         }
     }
 
-    /** What the version before says, if it can be read at all; whoever published it has been told that it cannot. */
+    /** The value in a version, or null if it cannot be parsed. The rollout status has already reported that error. */
     private @Nullable Object readable(@Nullable ConfigVersion version) {
         try {
             return version == null ? null : value(version);

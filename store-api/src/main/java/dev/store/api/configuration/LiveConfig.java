@@ -15,11 +15,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The versions that are meant for this instance, kept up to date, for typed access and with listeners for single keys.
+ * A continuously updated view of this instance's configuration, with typed access and listeners for single keys.
  * Thread-safe.
  *
  * <pre>{@code
- * try (LiveConfig config = store.config().follow().entry("pay/limits").cachedIn(folder).open()) {
+ * try (LiveConfig config = store.config().follow().entry("pay/limits").cachedIn(directory).open()) {
  *     config.await(Duration.ofSeconds(10));
  *     config.onKey("pay/limits", "max.amount", (before, now) -> resize(now));
  *     long amount = config.values("pay/limits").integer("max.amount", 100);
@@ -27,13 +27,13 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class LiveConfig implements AutoCloseable {
-    /** Is told of a key that changed. */
+    /** Receives the changes of one key. */
     public interface KeyListener {
         /**
-         * The value of the key differs from the one before.
+         * Called when the value of the key changes.
          *
-         * @param before the value before; null if there was none
-         * @param now the value now; null if there is none
+         * @param before the previous value; null if there was none
+         * @param now the new value; null if there is none
          */
         void onChange(@Nullable Object before, @Nullable Object now);
     }
@@ -41,17 +41,21 @@ public final class LiveConfig implements AutoCloseable {
     private final Map<ConfigName, ConfigVersion> versions = new ConcurrentHashMap<>();
     private final List<ConfigListener> listeners = new CopyOnWriteArrayList<>();
     private final ConfigSubscriber subscriber;
-    /** How it has ended; null as long as it goes on. Guarded by the listeners. */
+    /** Why the subscription closed; null while it is open. Guarded by {@code listeners}. */
     private @Nullable End end;
 
-    /** @param cause null if the application has ended it */
+    /**
+     * The final state of the subscription.
+     *
+     * @param cause null if the application closed it
+     */
     private record End(@Nullable StoreException cause) {}
 
     LiveConfig(ConfigPlan plan) {
         subscriber = plan.start(new Forwarding());
     }
 
-    /** Tells all listeners; one that fails hides nothing from the others. */
+    /** Forwards each callback to all listeners, even if one of them throws. */
     private final class Forwarding implements ConfigListener {
         @Override
         public void onChange(ConfigChange change) {
@@ -93,7 +97,7 @@ public final class LiveConfig implements AutoCloseable {
         tellAll(listener -> listener.onChange(seen));
     }
 
-    /** Throws what the first one threw, once all were told. */
+    /** Calls all listeners, then rethrows the first exception. */
     private void tellAll(Consumer<ConfigListener> call) {
         Throwable first = null;
         for (ConfigListener listener : listeners) {
@@ -115,12 +119,12 @@ public final class LiveConfig implements AutoCloseable {
         }
     }
 
-    /** Completes when all that is there was given. */
+    /** Completes when the initial state has been loaded. */
     public CompletableFuture<Void> ready() {
         return subscriber.begun();
     }
 
-    /** Waits until all that is there was given; false if that took longer. */
+    /** Waits until the initial state has been loaded. Returns false on timeout. */
     public boolean await(Duration patience) throws InterruptedException {
         try {
             subscriber.begun().get(patience.toNanos(), TimeUnit.NANOSECONDS);
@@ -132,23 +136,26 @@ public final class LiveConfig implements AutoCloseable {
         }
     }
 
-    /** The newest version of an entry that was given, whatever listeners made of it; empty if it does not exist, or nothing of it was given yet. */
+    /**
+     * The newest delivered version of an entry, even if a listener rejected it; empty if the entry does not exist or
+     * has not arrived yet.
+     */
     public Optional<ConfigVersion> version(String entry) {
         return Optional.ofNullable(versions.get(ConfigName.of(entry)));
     }
 
     /**
-     * Typed access to an entry. One that does not exist, or of which nothing was given yet, has no values, so that what is given
-     * for a missing one counts; {@link #version} tells whether there is one.
+     * Typed access to an entry. If the entry does not exist or has not arrived yet, it has no values and the defaults
+     * apply. Use {@link #version} to check whether it exists.
      */
     public ConfigValues values(String entry) {
         return version(entry).map(ConfigVersion::values).orElse(ConfigValues.NONE);
     }
 
     /**
-     * Is told of each change of any entry, and of what else happens to the subscription, from now on. What it throws at
-     * a change becomes the receipt's failure; the other listeners are told all the same. If the subscription has ended already,
-     * it is told that at once, on this thread.
+     * Adds a listener for all future changes and subscription events. If it throws on a change, the exception is
+     * reported in the rollout status, and the other listeners are still called. If the subscription is already closed,
+     * the listener gets {@code onClosed} immediately, on this thread.
      */
     public void onChange(ConfigListener listener) {
         End over;
@@ -164,17 +171,17 @@ public final class LiveConfig implements AutoCloseable {
     }
 
     /**
-     * Is told whenever the value of a key of a structured entry differs from the one before, from now on. A version
-     * that is not structured is passed over: the receipt says so, and the next one is compared with the one before it.
+     * Adds a listener for future changes to one key of a structured entry. A version that is not structured is skipped
+     * and reported in the rollout status. The next version is then compared with the one before it.
      */
     public void onKey(String entry, String key, KeyListener listener) {
         listeners.add(new KeyFollower(ConfigName.of(entry), key, listener));
     }
 
-    /** As {@link #onKey}, but is first told the present value, with null as the one before, if there is one. */
+    /** Like {@link #onKey}, but first reports the current value, if there is one, with null as the previous value. */
     public void followKey(String entry, String key, KeyListener listener) {
         ConfigName name = ConfigName.of(entry);
-        // Among the changes, so that none is missed or told twice.
+        // Run in order with the changes, so that none is missed or reported twice.
         subscriber.tellNow(() -> {
             KeyFollower follower = new KeyFollower(name, key, listener);
             listeners.add(follower);
@@ -182,7 +189,7 @@ public final class LiveConfig implements AutoCloseable {
         });
     }
 
-    /** Ends it. */
+    /** Closes the subscription. */
     @Override
     public void close() {
         subscriber.close();

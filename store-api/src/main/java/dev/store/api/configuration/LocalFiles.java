@@ -15,12 +15,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The local files of a subscription. At its begin they may be thousands: what is not written within a moment is written when the
- * application runs already, rather than have it wait for its own backup. Used by one task at a time.
+ * Writes a subscription's versions to the on-disk cache. The initial state may have thousands of entries. Files that
+ * are not written within a short time budget are written later, so that they do not delay the application's start. Used
+ * by one task at a time.
  */
 final class LocalFiles {
     private static final long MOMENT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    /** So many files are written before others have their turn. */
+    /** The number of files that are written before other tasks get a turn. */
     private static final int IN_A_ROW = 50;
 
     private final ConfigCache cache;
@@ -36,7 +37,11 @@ final class LocalFiles {
     /** The subscription to mark as complete once everything has been written. */
     private @Nullable ConfigSubscription completing;
 
-    /** @param failures told what could not be written or read */
+    /**
+     * Creates the writer.
+     *
+     * @param failures receives read and write errors
+     */
     LocalFiles(ConfigCache cache, Consumer<RuntimeException> failures) {
         this(cache, failures, MOMENT_NANOS);
     }
@@ -47,7 +52,7 @@ final class LocalFiles {
         this.momentNanos = momentNanos;
     }
 
-    /** All versions that are whole. */
+    /** Returns all intact versions. */
     List<ConfigVersion> read() {
         List<ConfigVersion> versions = new ArrayList<>();
         guarded(() -> versions.addAll(cache.read()));
@@ -78,7 +83,7 @@ final class LocalFiles {
         }
     }
 
-    /** Keeps a version, or that an entry is gone; true if there is something for {@link #writeSome} to do. */
+    /** Caches a version or a deletion. Returns true if writes are left for {@link #writeSome}. */
     boolean keep(ConfigVersion version) {
         waiting.put(version.name(), version);
         if (waiting.size() == 1 && spentNanos < momentNanos) {
@@ -89,7 +94,7 @@ final class LocalFiles {
         return !waiting.isEmpty();
     }
 
-    /** Writes some of what waits; true if there is more. */
+    /** Writes a batch of pending files. Returns true if more are pending. */
     boolean writeSome() {
         for (int i = 0; i < IN_A_ROW && !waiting.isEmpty(); i++) {
             writeFirst();
@@ -120,7 +125,7 @@ final class LocalFiles {
         markIfWritten();
     }
 
-    /** Removes the files of entries that ended while nobody followed them here. */
+    /** Removes the files of entries that were deleted while this instance was not subscribed. */
     void sweep(Predicate<ConfigName> ended) {
         guarded(() -> cache.names().stream().filter(ended).forEach(name -> guarded(() -> cache.sweep(name))));
     }

@@ -5,19 +5,19 @@ import dev.store.api.v1.ResponseHeader;
 import java.util.List;
 
 /**
- * What a release, rollback or deletion did.
+ * The result of a publish, rollback or delete request.
  *
- * @param revision the revision of all of it
- * @param outcomes entry by entry, in the order of the request
+ * @param revision the revision of the write
+ * @param outcomes one result per entry, in request order
  */
 public record Published(long revision, List<Outcome> outcomes) {
     /**
-     * What became of one entry.
+     * The result for one entry.
      *
      * @param name the entry
-     * @param version its newest version afterwards
-     * @param previousVersion its newest version before; 0 if it did not exist
-     * @param changed whether a version was made
+     * @param version its newest version after the request
+     * @param previousVersion its newest version before the request; 0 if it did not exist
+     * @param changed whether a version was created
      * @param diff for a dry run, the change as a unified diff
      */
     public record Outcome(ConfigName name, long version, long previousVersion, boolean changed, String diff) {}
@@ -35,7 +35,7 @@ public record Published(long revision, List<Outcome> outcomes) {
                         .toList());
     }
 
-    /** What became of the first entry. */
+    /** The result for the first entry. */
     public Outcome first() {
         return outcomes.get(0);
     }

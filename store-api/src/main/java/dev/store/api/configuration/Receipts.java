@@ -5,26 +5,26 @@ import dev.store.api.v1.ConfigReceiptsResponse;
 import java.util.List;
 
 /**
- * Which subscriber runs which version of an entry.
+ * The rollout status of an entry: the version that each subscriber runs.
  *
- * @param subscribers those that are connected now, in order of id
- * @param silentMembers members that did not answer: their subscribers are missing
+ * @param subscribers the connected subscribers, sorted by id
+ * @param silentMembers members that did not respond; their subscribers are missing from the list
  */
 public record Receipts(List<Subscriber> subscribers, List<String> silentMembers) {
     /**
-     * One subscriber.
+     * The rollout status of one subscriber.
      *
      * @param id its id
      * @param address its address
      * @param member the member that serves it
-     * @param meant the version that is meant for it; 0 if the entry does not exist for it
+     * @param meant its target version; 0 if the entry does not exist for it
      * @param sent the version last sent to it; 0 if none
-     * @param running the version that it last said it runs; 0 if none
-     * @param failure why it could not take over what was sent; empty if it could
+     * @param running the version that it last acknowledged as running; 0 if none
+     * @param failure why it could not apply the sent version; empty on success
      */
     public record Subscriber(
             String id, String address, String member, long meant, long sent, long running, String failure) {
-        /** Whether it runs what is meant for it. */
+        /** Whether the subscriber runs its target version. */
         public boolean upToDate() {
             return meant == 0 || running == meant;
         }
@@ -36,7 +36,7 @@ public record Receipts(List<Subscriber> subscribers, List<String> silentMembers)
                 List.copyOf(response.getSilentMembersList()));
     }
 
-    /** Only of those subscribers that the gray release under way chooses. */
+    /** The status of only those subscribers that the active canary release selects. */
     static Receipts ofGray(ConfigReceiptsResponse response) {
         Receipts all = of(response);
         return new Receipts(
@@ -57,7 +57,7 @@ public record Receipts(List<Subscriber> subscribers, List<String> silentMembers)
                 receipt.getFailure());
     }
 
-    /** Whether all members answered, and all subscribers run what is meant for them. */
+    /** Whether all members responded, and all subscribers run their target version. */
     public boolean complete() {
         return silentMembers.isEmpty() && subscribers.stream().allMatch(Subscriber::upToDate);
     }

@@ -2,7 +2,7 @@ package dev.store.api.configuration;
 
 import dev.store.api.v1.ConfigPublishRequest;
 
-/** Entries that are published together: all at one revision or none. Immutable: each method gives another one. */
+/** A set of entries that are published atomically, at one revision. Immutable; each method returns a new one. */
 public final class Release {
     private final ConfigPublishRequest request;
 
@@ -19,27 +19,27 @@ public final class Release {
         return new Release(request.build());
     }
 
-    /** One more entry. */
+    /** Adds an entry. */
     public Release and(Draft draft) {
         return new Release(request.toBuilder().addDrafts(draft.toProto()).build());
     }
 
-    /** Who publishes. */
+    /** Sets the author. */
     public Release author(String author) {
         return new Release(request.toBuilder().setAuthor(author).build());
     }
 
-    /** Why. */
+    /** Sets a comment on the reason for the change. */
     public Release comment(String comment) {
         return new Release(request.toBuilder().setComment(comment).build());
     }
 
-    /** Makes a new version also of an entry in which nothing changes. */
+    /** Creates a new version even if an entry is unchanged. */
     public Release force() {
         return new Release(request.toBuilder().setForce(true).build());
     }
 
-    /** Only checks, and tells what would change. */
+    /** Validates the release and returns the diffs, without changing anything. */
     public Release dryRun() {
         return new Release(request.toBuilder().setDryRun(true).build());
     }

@@ -1,4 +1,4 @@
-/** Configuration: published, read and followed through {@link dev.store.api.client.StoreClient#config()}. */
+/** The configuration client: publish, read and subscribe through {@link dev.store.api.client.StoreClient#config()}. */
 @NullMarked
 package dev.store.api.configuration;
 

@@ -10,7 +10,7 @@ import dev.store.api.v1.LocksGrpc;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One call for a lock, from its place in the queue to the grant, or to the end of the wish for it. */
+/** One attempt to acquire a lock, from joining the queue until the grant, a failure or cancellation. */
 final class Asking {
     private final Calls calls;
     private final String name;
@@ -28,7 +28,7 @@ final class Asking {
         this.call = call;
     }
 
-    /** Asks for a lock, with a share of its lease. */
+    /** Requests a lock, using a reference to the shared lease. */
     static void start(
             Places places,
             SharedLease shared,
@@ -53,11 +53,11 @@ final class Asking {
 
     private void start() {
         asked.whenAbandoned(() -> {
-            // In this order, so that the member is not asked for the place before it hears that nobody wants it.
+            // Cancel first, so that the member sees the cancellation before the request to leave the queue.
             call.cancel(false);
             var unused = place.leave();
         });
-        // The members say nothing while a call waits for its turn: the lease tells first if it is lost.
+        // The members send nothing while a call waits, so the lease is the first to report a loss.
         place.listen(onLoss);
         var unused = call.whenComplete(this::answered);
         var unusedCall = call.startAfter(place.free());
@@ -65,7 +65,7 @@ final class Asking {
 
     private void lost(StoreException cause) {
         if (place.gone()) {
-            // Ends the call, whose end is what the caller is told.
+            // Failing the call also reports the loss to the caller.
             call.completeExceptionally(SharedLease.lost(name, cause));
         }
     }
@@ -73,7 +73,7 @@ final class Asking {
     private void answered(@Nullable LockResponse response, @Nullable Throwable failure) {
         place.unlisten(onLoss);
         if (response == null) {
-            Throwable cause = failure == null ? new IllegalStateException("no answer") : GrpcErrors.unwrap(failure);
+            Throwable cause = failure == null ? new IllegalStateException("no response") : GrpcErrors.unwrap(failure);
             place.answered(call.attempts(), cause);
             asked.fail(cause);
             return;

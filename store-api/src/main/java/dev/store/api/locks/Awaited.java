@@ -5,15 +5,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a caller waits for. The caller may end it at any moment and in any way: cancel it, give it a time limit, complete it.
- * What was begun for it is ended first, before anything that the caller has hung on the future can hold that up.
+ * A future that cleans up when the caller abandons it by cancelling it, timing it out or completing it. The cleanup
+ * runs first, so that the caller's own callbacks cannot delay it.
  */
 final class Awaited<T> extends CompletableFuture<T> {
     private final AtomicBoolean decided = new AtomicBoolean();
     private @Nullable Runnable abandon;
     private boolean abandoned;
 
-    /** What to do if the caller ends it, in place of what was said before; done at once if that has happened. */
+    /** Replaces the cleanup action. It runs immediately if the future is already abandoned. */
     void whenAbandoned(Runnable action) {
         synchronized (this) {
             if (!abandoned) {
@@ -24,12 +24,15 @@ final class Awaited<T> extends CompletableFuture<T> {
         action.run();
     }
 
-    /** Hands over what was waited for, null for {@link Void}; false if the caller has gone, and it is to be given back. */
+    /**
+     * Completes with the result, null for {@link Void}. Returns false if the future was abandoned and the result must
+     * be released.
+     */
     boolean settle(@Nullable T value) {
         return decided.compareAndSet(false, true) && super.complete(value);
     }
 
-    /** Tells the caller why there is nothing to wait for; false if the caller has gone. */
+    /** Completes with a failure. Returns false if the future was abandoned. */
     boolean fail(Throwable failure) {
         return decided.compareAndSet(false, true) && super.completeExceptionally(failure);
     }

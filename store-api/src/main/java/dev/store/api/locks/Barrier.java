@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One party of a double barrier: all parties enter before any goes on, and all leave before any goes on. Made by
- * {@link LockClient#barrier}. It can be used round after round.
+ * One party of a double barrier. No party proceeds until all have entered, and again until all have left. Created by
+ * {@link LockClient#barrier}. It can be reused for many rounds.
  */
 public final class Barrier {
     private final Places places;
@@ -42,8 +42,8 @@ public final class Barrier {
     }
 
     /**
-     * Enters, and completes when all parties have; WAIT_TIMEOUT if they have not in time. Then this one is out again, and so it
-     * is if the future is canceled or ended otherwise.
+     * Enters, and completes when all parties have entered. Fails with WAIT_TIMEOUT if they do not enter in time. After
+     * a timeout, or if you cancel or complete the future, this party is removed from the barrier.
      */
     public CompletableFuture<Void> enter(Duration atMost) {
         Awaited<Void> entered = new Awaited<>();
@@ -59,7 +59,8 @@ public final class Barrier {
     }
 
     private void enter(Duration atMost, Lease lease, Awaited<Void> entered) {
-        // Owners of barriers are made by the client, so the name of a barrier and of a lock do not meet here.
+        // The client generates unique owners for barriers, so a barrier cannot collide here with a lock of the same
+        // name.
         Place place = new Place(places, shared, lease, name, owner, token -> goOut(lease));
         LongCall<EnterBarrierRequest, EnterBarrierResponse> call = new LongCall<>(
                 calls, LocksGrpc.getEnterBarrierMethod(), atMost.toMillis(), waitMs -> EnterBarrierRequest.newBuilder()
@@ -88,7 +89,7 @@ public final class Barrier {
         var unusedCall = call.startAfter(place.free());
     }
 
-    /** Takes the party out, and does not wait for the others. */
+    /** Removes this party without waiting for the others. */
     private CompletableFuture<LeaveBarrierResponse> goOut(Lease lease) {
         return calls.repeatable(LocksGrpc.getLeaveBarrierMethod(), leaving(lease, 0), LeaveBarrierResponse::getHeader);
     }
@@ -117,8 +118,8 @@ public final class Barrier {
     }
 
     /**
-     * Leaves, and completes when all parties have, or their leases have ended; waits for one day at most. Whatever becomes of
-     * the wait, this party is out.
+     * Leaves, and completes when all parties have left or their leases have expired; waits for one day at most. This
+     * party has left even if the wait fails.
      */
     public CompletableFuture<Void> leave() {
         Place place = inside();

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives up a place that nobody wants any more: asks until the cluster has answered. If the lease of the place is not renewed
- * any more, the place ends with it.
+ * Removes an abandoned queue entry, and retries until the cluster confirms the removal. If the entry's lease is no
+ * longer renewed, the entry expires with it.
  */
 final class GivingUp {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(100), Duration.ofSeconds(5));
@@ -29,7 +29,9 @@ final class GivingUp {
     private boolean ending;
 
     /**
-     * @param request asks the cluster once to take the place out
+     * Prepares the removal.
+     *
+     * @param request sends one request to remove the entry
      */
     GivingUp(Calls calls, SharedLease shared, Lease lease, Supplier<CompletableFuture<?>> request) {
         this.calls = calls;
@@ -38,22 +40,22 @@ final class GivingUp {
         this.request = request;
     }
 
-    /** Completes when the place does not stand any more, or ends by itself. */
+    /** Completes when the entry has been removed, or will expire on its own. */
     CompletableFuture<Void> done() {
         return done;
     }
 
     /**
-     * Begins.
+     * Starts the removal.
      *
-     * @return the answer to the first attempt
+     * @return the result of the first attempt
      */
     CompletableFuture<Void> start() {
         attempt();
         return first;
     }
 
-    // Attempts follow one another, each begun by the end of the one before.
+    // Each attempt is started by the completion of the previous one.
     private void attempt() {
         var unused = request.get().whenComplete((answer, failure) -> answered(failure));
     }
@@ -63,7 +65,7 @@ final class GivingUp {
         if (error == null || isAnswer(error.code()) || calls.closed() || leaseIsOver()) {
             done.complete(null);
         } else {
-            // Nobody else needs the lease? Then the place ends with it, whatever becomes of the next attempts.
+            // Stop renewing the lease if it has no other users, so that the entry expires even if all retries fail.
             shared.letGoIfUnused(lease);
             var unused = calls.after(BACKOFF.pause(failures++), this::attempt);
         }
@@ -74,7 +76,7 @@ final class GivingUp {
         }
     }
 
-    /** Whether an error says what became of the place, so that there is nothing more to ask. */
+    /** Whether an error is final, so that there is no point in retrying. */
     private static boolean isAnswer(ErrorCode code) {
         return switch (code) {
             case LOCK_NOT_HELD, LEASE_NOT_FOUND, ALREADY_APPLIED, INVALID_ARGUMENT, UNIMPLEMENTED -> true;
@@ -82,7 +84,7 @@ final class GivingUp {
         };
     }
 
-    /** Once it is not renewed any more, a lease lives for as long as its time to live. */
+    /** Whether the lease has certainly expired, which is one TTL after its renewals stopped. */
     private boolean leaseIsOver() {
         if (!lease.remaining().isZero()) {
             return false;

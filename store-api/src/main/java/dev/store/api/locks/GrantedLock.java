@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A lock on a shared lease. */
+/** A held lock that is attached to a shared lease. */
 final class GrantedLock implements HeldLock {
     private final Calls calls;
     private final Place place;
@@ -38,10 +38,10 @@ final class GrantedLock implements HeldLock {
     }
 
     /**
-     * Gives a lock back.
+     * Releases a lock.
      *
-     * @param asked what was asked for
-     * @param token token of the grant; 0 for whatever place the owner has in the queue
+     * @param asked the original lock request
+     * @param token fencing token of the grant; 0 for the owner's entry, whether it holds the lock or waits
      */
     static CompletableFuture<UnlockResponse> unlock(Calls calls, LockRequest asked, long token) {
         return calls.mutation(
@@ -113,7 +113,7 @@ final class GrantedLock implements HeldLock {
             }
         }
         return place.leaveAgain().handle((done, failure) -> {
-            // What was asked for before may have taken effect since.
+            // An earlier unlock attempt may have taken effect in the meantime.
             if (failure != null && !(isNotHeld(failure) && mayBeUnlocked())) {
                 throw new CompletionException(GrpcErrors.unwrap(failure));
             }
@@ -121,7 +121,7 @@ final class GrantedLock implements HeldLock {
         });
     }
 
-    /** Gives back what nobody was told of. */
+    /** Releases a lock whose grant the caller never received. */
     void giveBack() {
         place.unlisten(onLoss);
         place.giveBack();
@@ -146,7 +146,7 @@ final class GrantedLock implements HeldLock {
         try {
             unlock().join();
         } catch (CompletionException e) {
-            // LOCK_NOT_HELD says that it was lost; else it is given back as soon as the cluster can be asked.
+            // LOCK_NOT_HELD means that the lock was lost. Otherwise it is released once the cluster is reachable.
         }
     }
 }

@@ -4,7 +4,7 @@ import dev.store.api.error.StoreException;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
-/** Work on the thread of its caller, which is interrupted if the lock that it needs is lost. */
+/** Runs a task on the caller's thread, and interrupts it if its lock is lost. */
 final class HeldWork {
     private final Thread thread = Thread.currentThread();
     private boolean ended;
@@ -50,7 +50,7 @@ final class HeldWork {
     private synchronized void end() {
         ended = true;
         if (interrupted) {
-            // Meant for the work, which has ended.
+            // Clear the interrupt, which was meant for the finished task.
             var unused = Thread.interrupted();
         }
     }

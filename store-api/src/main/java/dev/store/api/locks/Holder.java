@@ -5,13 +5,13 @@ import dev.store.api.v1.LockHolder;
 import java.time.Instant;
 
 /**
- * Who holds a lock.
+ * A holder of a lock.
  *
- * @param owner who asked for it
- * @param leaseId lease that the lock ends with
+ * @param owner its owner name
+ * @param leaseId the lease that the lock is attached to
  * @param token its fencing token
- * @param value what the holder shows, such as a leader's address
- * @param since leader's time at which it asked
+ * @param value the value that it publishes, such as a leader's address
+ * @param since when it joined the queue, by the leader's clock
  */
 public record Holder(String owner, long leaseId, long token, Bytes value, Instant since) {
     static Holder of(LockHolder holder) {

@@ -15,7 +15,10 @@ import dev.store.api.v1.LocksGrpc;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** A latch: opens for all who wait when it has been counted down to zero. Made by {@link LockClient#latch}. */
+/**
+ * A distributed countdown latch, which releases all waiters when its count reaches zero. Created by
+ * {@link LockClient#latch}.
+ */
 public final class Latch {
     private final Calls calls;
     private final String name;
@@ -25,7 +28,7 @@ public final class Latch {
         this.name = name;
     }
 
-    /** Makes the latch; LATCH_EXISTS if there is one. It stays until it is deleted. */
+    /** Creates the latch, which exists until it is deleted. Fails with LATCH_EXISTS if the name is taken. */
     public CompletableFuture<Void> create(int count) {
         return calls.mutation(
                         LocksGrpc.getCreateLatchMethod(),
@@ -42,7 +45,7 @@ public final class Latch {
                 .thenApply(created -> null);
     }
 
-    /** Counts down by one, and completes with how many countdowns are still to come. */
+    /** Decrements the count, and returns the remaining count. */
     public CompletableFuture<Integer> countDown() {
         return calls.mutation(
                         LocksGrpc.getCountDownMethod(),
@@ -58,12 +61,12 @@ public final class Latch {
                 .thenApply(CountDownResponse::getRemaining);
     }
 
-    /** Completes when the latch is open; waits for one day at most. */
+    /** Completes when the count reaches zero; waits for one day at most. */
     public CompletableFuture<Void> await() {
         return await(Limits.LOCK_WAIT_MAX);
     }
 
-    /** Completes when the latch is open; WAIT_TIMEOUT if it is not in time. */
+    /** Completes when the count reaches zero. Fails with WAIT_TIMEOUT if that takes longer than the given time. */
     public CompletableFuture<Void> await(Duration atMost) {
         LongCall<AwaitLatchRequest, AwaitLatchResponse> call = new LongCall<>(
                 calls, LocksGrpc.getAwaitLatchMethod(), atMost.toMillis(), waitMs -> AwaitLatchRequest.newBuilder()

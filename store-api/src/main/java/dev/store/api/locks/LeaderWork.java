@@ -1,11 +1,11 @@
 package dev.store.api.locks;
 
-/** What a process does while it leads; see {@link LockClient#lead}. */
+/** The task that a process runs while it is the elected leader; see {@link LockClient#lead}. */
 @FunctionalInterface
 public interface LeaderWork {
     /**
-     * Works until it has done what it wanted, or leads no more: its thread is interrupted then. Returning gives leadership up.
-     * Whatever it writes should demand the token of the lock, for it may hear late of the loss.
+     * Runs the task. The thread is interrupted if leadership is lost, and returning resigns. Writes should require the
+     * lock's fencing token, because the interrupt can come late.
      */
     void lead(HeldLock lock) throws Exception;
 }

@@ -1,11 +1,11 @@
 package dev.store.api.locks;
 
-/** That a process leads whenever it is elected; see {@link LockClient#lead}. */
+/** A handle to this process's participation in a leader election; see {@link LockClient#lead}. */
 public interface Leadership extends AutoCloseable {
-    /** Whether the work is being done now. */
+    /** Whether the leader's task is running now. */
     boolean leads();
 
-    /** Interrupts the work, waits for its end, and stands for election no more. */
+    /** Interrupts the task, waits for it to finish, and leaves the election. */
     @Override
     void close();
 }

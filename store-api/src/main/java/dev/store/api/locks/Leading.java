@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A thread that stands for election, works while it leads, and stands again. */
+/** The leader election loop: a thread that campaigns, runs the task while it is the leader, and campaigns again. */
 final class Leading implements Leadership {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(100), Duration.ofSeconds(5));
 
@@ -22,7 +22,11 @@ final class Leading implements Leadership {
     private boolean working;
     private boolean closed;
 
-    /** @param campaign stands for election once */
+    /**
+     * Creates the loop.
+     *
+     * @param campaign campaigns once
+     */
     Leading(Calls calls, String name, Supplier<CompletableFuture<HeldLock>> campaign, LeaderWork work) {
         this.calls = calls;
         this.campaign = campaign;
@@ -51,9 +55,9 @@ final class Leading implements Leadership {
             try (HeldLock lock = asked.get()) {
                 done = workUnder(lock);
             } catch (InterruptedException | CancellationException e) {
-                // It was closed, which is looked at below.
+                // Closed; this is checked below.
             } catch (ExecutionException e) {
-                // The cluster is away, or the lease was lost while it waited: it stands again.
+                // The cluster is unreachable, or the lease was lost during the wait. Campaign again.
             }
             failures = done ? 0 : failures + 1;
             if (!pause(BACKOFF.pauseNanos(failures))) {
@@ -62,7 +66,9 @@ final class Leading implements Leadership {
         }
     }
 
-    /** Whether the work came to its end; what it throws while it leads is told as if nobody had caught it. */
+    /**
+     * Returns whether the task finished normally. An exception while it leads goes to the uncaught exception handler.
+     */
     private boolean workUnder(HeldLock lock) {
         if (!begin()) {
             return true;
@@ -89,7 +95,7 @@ final class Leading implements Leadership {
 
     private synchronized void end() {
         working = false;
-        // Meant for the work, which has ended.
+        // Clear the interrupt, which was meant for the finished task.
         var unused = Thread.interrupted();
     }
 
@@ -99,7 +105,7 @@ final class Leading implements Leadership {
         }
     }
 
-    /** Whether to go on after it. */
+    /** Sleeps, and returns whether the loop should continue. */
     private synchronized boolean pause(long nanos) {
         long end = System.nanoTime() + nanos;
         try {
@@ -107,7 +113,7 @@ final class Leading implements Leadership {
                 TimeUnit.NANOSECONDS.timedWait(this, left);
             }
         } catch (InterruptedException e) {
-            // Nobody else knows the thread: it was closed.
+            // Only close() interrupts this thread.
         }
         return !closed && !calls.closed();
     }
@@ -130,7 +136,7 @@ final class Leading implements Leadership {
             asked.cancel(false);
         }
         if (Thread.currentThread() == thread) {
-            return; // The work closes itself.
+            return; // Called from the task itself.
         }
         boolean interrupted = false;
         while (thread.isAlive()) {

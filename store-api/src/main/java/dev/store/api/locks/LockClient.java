@@ -43,7 +43,7 @@ public final class LockClient {
     private final Places places;
     private final Map<Duration, SharedLease> leases = new ConcurrentHashMap<>();
 
-    /** Made by {@link StoreClient#locks}. */
+    /** Use {@link StoreClient#locks}. */
     @Internal
     public LockClient(StoreClient store) {
         this.leaseClient = store.leases();
@@ -51,15 +51,15 @@ public final class LockClient {
         this.places = new Places(calls);
     }
 
-    /** Waits for an exclusive lock, in the order of those who ask, for one day at most. */
+    /** Acquires an exclusive lock. Waits in FIFO order, for one day at most. */
     public CompletableFuture<HeldLock> lock(String name) {
         return lock(LockSpec.exclusive(name));
     }
 
     /**
-     * Waits for a lock, in the order of those who ask. Fails with WAIT_TIMEOUT if it is not granted in time, with LOCK_LOST if
-     * the lease is lost meanwhile. Whoever ends the future (by canceling it, by {@code orTimeout}) leaves the queue, and gives
-     * the lock back if it was granted at that moment.
+     * Acquires a lock, waiting in FIFO order. Fails with WAIT_TIMEOUT if it is not granted in time, and with LOCK_LOST
+     * if the lease is lost during the wait. If you complete the future first, by cancelling it or with
+     * {@code orTimeout}, the client leaves the queue, or releases the lock if it has just been granted.
      */
     public CompletableFuture<HeldLock> lock(LockSpec spec) {
         return ask(spec);
@@ -86,13 +86,12 @@ public final class LockClient {
     }
 
     /**
-     * Waits on this thread for a lock, does some work under it, and gives it back. If the thread is interrupted while it waits,
-     * it leaves the queue. To wait with {@code lock(…).get(…)} instead leaves a call that goes on when the thread does not wait any
-     * more.
+     * Acquires a lock, runs a task on this thread, and releases the lock. If the thread is interrupted during the wait,
+     * it leaves the queue. By contrast, {@code lock(…).get(…)} leaves the request queued when the thread stops waiting.
      *
-     * @return what the work returns
-     * @throws StoreException with WAIT_TIMEOUT if the lock was not granted in time; with LOCK_LOST if it was lost before the work
-     *     had ended, whatever became of the work
+     * @return the task's result
+     * @throws StoreException with WAIT_TIMEOUT if the lock was not granted in time; with LOCK_LOST if it was lost
+     *     before the task finished, even if the task succeeded
      */
     public <T> T holding(LockSpec spec, LockedWork<T> work) throws Exception {
         CompletableFuture<HeldLock> asked = lock(spec);
@@ -103,7 +102,7 @@ public final class LockClient {
             throw GrpcErrors.fromGrpc(e);
         } catch (InterruptedException e) {
             if (!asked.cancel(false)) {
-                // It was granted in that moment.
+                // The lock was granted at the same moment.
                 var unused = asked.thenCompose(HeldLock::unlock);
             }
             throw e;
@@ -113,17 +112,17 @@ public final class LockClient {
         }
     }
 
-    /** The lock if it is free now. */
+    /** Acquires the lock if it is free now; otherwise returns empty. */
     public CompletableFuture<Optional<HeldLock>> tryLock(String name) {
         return tryLock(name, Duration.ZERO);
     }
 
-    /** The lock if it is granted in this time. */
+    /** Acquires the lock if it is granted within this time; otherwise returns empty. */
     public CompletableFuture<Optional<HeldLock>> tryLock(String name, Duration atMost) {
         return tryLock(LockSpec.exclusive(name).atMost(atMost));
     }
 
-    /** The lock if it is granted in the time that the spec allows, which is one day if it does not say. */
+    /** Acquires the lock if it is granted within the spec's wait time, one day by default; otherwise returns empty. */
     public CompletableFuture<Optional<HeldLock>> tryLock(LockSpec spec) {
         Awaited<HeldLock> asked = ask(spec);
         Awaited<Optional<HeldLock>> tried = new Awaited<>();
@@ -143,31 +142,35 @@ public final class LockClient {
     }
 
     /**
-     * Stands for election, and completes when elected: an exclusive lock whose value the others see. {@link HeldLock#proclaim}
-     * changes the value, {@link HeldLock#unlock} resigns.
+     * Campaigns in a leader election, and completes when elected. An election is an exclusive lock whose value other
+     * clients can see. {@link HeldLock#proclaim} changes the value, and {@link HeldLock#unlock} resigns.
      */
     public CompletableFuture<HeldLock> campaign(String election, Bytes value) {
         return lock(LockSpec.exclusive(election).value(value));
     }
 
     /**
-     * Leads whenever this process is elected, until the answer is closed: stands for election, does the work on a thread of its own
-     * while it leads, and stands again when the work has returned or failed, when leadership was lost, and after outages.
+     * Takes part in a leader election until the returned handle is closed. Whenever this process is elected, the task
+     * runs on a dedicated thread. The client campaigns again after the task returns or fails, after leadership is lost,
+     * and after outages.
      */
     public Leadership lead(String election, Bytes value, LeaderWork work) {
         return new Leading(calls, election, () -> campaign(election, value), work).start();
     }
 
     /**
-     * Follows the holder of a lock, such as an elected leader: tells the present one, then each change. What changes faster
-     * than it is told is told in its last state. The listener is called on a thread of the client's own, and may block; if it throws, that ends the
-     * observation.
+     * Observes the holder of a lock, such as an elected leader. The listener gets the current holder, then each change;
+     * rapid changes are coalesced. It is called on a client thread and may block. If it throws, the observation is
+     * closed.
      */
     public Observation observe(String name, Consumer<Optional<Holder>> listener) {
         return new LockObserver(calls, name, listener).start();
     }
 
-    /** Whether a token holds a lock now: for resources that are asked to accept one. */
+    /**
+     * Checks whether a fencing token currently holds a lock. External resources can call this before they accept a
+     * token.
+     */
     public CompletableFuture<Boolean> verify(String name, long token) {
         return calls.repeatable(
                         LocksGrpc.getVerifyMethod(),
@@ -180,7 +183,7 @@ public final class LockClient {
                 .thenApply(VerifyLockResponse::getHeld);
     }
 
-    /** Who holds a lock and who waits for it. */
+    /** Returns the holders and waiters of a lock. */
     public CompletableFuture<LockState> describe(String name) {
         return calls.repeatable(
                         LocksGrpc.getDescribeLockMethod(),
@@ -193,12 +196,12 @@ public final class LockClient {
                 .thenApply(LockState::of);
     }
 
-    /** One party of a double barrier of this many, 1 to 1,000. */
+    /** Returns one party of a double barrier with 1 to 1,000 parties. */
     public Barrier barrier(String name, int parties) {
         return new Barrier(places, lease(LockSpec.exclusive(name).ttl()), name, newOwner(), parties);
     }
 
-    /** The latch of a name. */
+    /** Returns a handle to the latch with this name. */
     public Latch latch(String name) {
         return new Latch(calls, name);
     }
@@ -212,7 +215,7 @@ public final class LockClient {
         return Self.NAME + ":" + NUMBERS.incrementAndGet();
     }
 
-    /** Names this process to others; made when first needed, for it may ask the system's resolver. */
+    /** The name of this process in generated owners. Computed lazily, because it may need a DNS lookup. */
     private static final class Self {
         private static final String NAME =
                 host() + ":" + ProcessHandle.current().pid();

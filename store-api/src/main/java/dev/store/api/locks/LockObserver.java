@@ -14,11 +14,11 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Follows the holder of a lock, from member to member, until it is closed or refused. */
+/** Observes the holder of a lock, with failover between members, until it is closed or gets a permanent error. */
 final class LockObserver implements Observation {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(25), Duration.ofSeconds(1));
 
-    /** Members come back, and the client moves: once in a while its observers follow. */
+    /** The interval at which the observer reconnects, so that it follows the client to a member that has come back. */
     private static final Backoff STAY = Backoff.of(Duration.ofMinutes(30), Duration.ofMinutes(30));
 
     private final Calls calls;
@@ -34,7 +34,7 @@ final class LockObserver implements Observation {
     private boolean news;
     private boolean telling;
 
-    // Touched by one telling thread after the other.
+    // Used by one notifying thread at a time.
     private boolean toldAny;
     private @Nullable Holder told;
 
@@ -66,7 +66,7 @@ final class LockObserver implements Observation {
         }
     }
 
-    /** Has the listener told on a thread that it may block; while it does, only the last state is kept for it. */
+    /** Notifies the listener on a thread that it may block. While it blocks, only the latest state is kept. */
     private void arrived(Optional<Holder> holder) {
         synchronized (this) {
             present = holder;
@@ -94,7 +94,7 @@ final class LockObserver implements Observation {
                 news = false;
                 holder = present;
             }
-            // After a reconnection the present state comes again.
+            // After a reconnection, the current state is sent again.
             if (!toldAny || !Objects.equals(holder.orElse(null), told)) {
                 toldAny = true;
                 told = holder.orElse(null);

@@ -9,8 +9,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is asked of a lock. Immutable; each refining method returns a new one. What is out of bounds is refused by the
- * cluster, with INVALID_ARGUMENT.
+ * The options of a lock request. Immutable; each method returns a new one. The cluster rejects values that are out of
+ * range with INVALID_ARGUMENT.
  *
  * <pre>{@code LockSpec.exclusive("jobs/nightly").owner("worker-7").ttl(Duration.ofSeconds(15)).atMost(Duration.ofMinutes(1))}</pre>
  */
@@ -27,17 +27,17 @@ public final class LockSpec {
         this.owner = owner;
     }
 
-    /** To hold the lock alone. */
+    /** An exclusive (write) lock. */
     public static LockSpec exclusive(String name) {
         return of(name, LockMode.LOCK_MODE_EXCLUSIVE, 0);
     }
 
-    /** To hold the lock together with others who share it. */
+    /** A shared (read) lock. */
     public static LockSpec shared(String name) {
         return of(name, LockMode.LOCK_MODE_SHARED, 0);
     }
 
-    /** To hold one of the permits of a semaphore, 1 to 10,000; all who ask must name the same number. */
+    /** One permit of a semaphore with 1 to 10,000 permits. All callers must pass the same number. */
     public static LockSpec permit(String name, int permits) {
         return of(name, LockMode.LOCK_MODE_PERMIT, permits);
     }
@@ -55,25 +55,28 @@ public final class LockSpec {
     }
 
     /**
-     * Who asks, to be seen by others. Asking again with the owner of a lock that this client holds gives the same
-     * token, and the lock is held until each of the handles is closed. If not said, each call is an owner of its own, named
-     * after the host and the process.
+     * Sets the owner name that other clients see. If this client already holds the lock under that owner, the request
+     * returns the same token, and the lock is held until all handles are closed. By default, each request has a unique
+     * owner, named after the host and the process.
      */
     public LockSpec owner(String name) {
         return new LockSpec(request, ttl, Objects.requireNonNull(name, "name"));
     }
 
-    /** How long the lock outlives this process at most: 1 s to 365 days; 10 s if not said. */
+    /**
+     * Sets the TTL of the lock's lease, after which the lock is released if this process dies: 1 s to 365 days, 10 s by
+     * default.
+     */
     public LockSpec ttl(Duration timeToLive) {
         return new LockSpec(request, timeToLive, owner);
     }
 
-    /** How long to wait at most: 0, which tries once, to one day, which is the default. */
+    /** Sets the maximum wait, from 0 (a try-lock) to one day, which is the default. */
     public LockSpec atMost(Duration wait) {
         return new LockSpec(request.toBuilder().setWaitMs(wait.toMillis()).build(), ttl, owner);
     }
 
-    /** What the holder shows to others, such as its address: at most 4096 bytes. */
+    /** Sets a value that the holder publishes, such as its address; at most 4096 bytes. */
     public LockSpec value(Bytes value) {
         return new LockSpec(request.toBuilder().setValue(value.toByteString()).build(), ttl, owner);
     }

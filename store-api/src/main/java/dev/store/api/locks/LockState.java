@@ -5,18 +5,18 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Who holds a lock and who waits for it, the first 1,000 of each.
+ * The holders and waiters of a lock, up to 1,000 of each.
  *
- * @param revision revision that this reflects
- * @param holders in the order of their tokens
- * @param waiters in the order in which they are served
- * @param permits permits of the semaphore; 0 if it is none
+ * @param revision the revision that this state reflects
+ * @param holders the holders, sorted by token
+ * @param waiters the waiters, in queue order
+ * @param permits the number of permits; 0 if the lock is not a semaphore
  */
 public record LockState(long revision, List<Holder> holders, List<Waiter> waiters, int permits) {
     /**
-     * Who waits.
+     * A waiter in the queue.
      *
-     * @param since leader's time at which it asked
+     * @param since when it joined the queue, by the leader's clock
      */
     public record Waiter(String owner, long leaseId, Instant since) {}
 

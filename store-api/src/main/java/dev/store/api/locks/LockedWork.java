@@ -1,8 +1,8 @@
 package dev.store.api.locks;
 
-/** What is done under a lock; see {@link LockClient#holding}. */
+/** A task that runs while a lock is held; see {@link LockClient#holding}. */
 @FunctionalInterface
 public interface LockedWork<T> {
-    /** Works; its thread is interrupted if the lock is lost. Whatever it writes should demand the token of the lock. */
+    /** Runs the task. The thread is interrupted if the lock is lost. Writes should require the lock's fencing token. */
     T work(HeldLock lock) throws Exception;
 }

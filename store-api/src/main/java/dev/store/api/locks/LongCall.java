@@ -11,15 +11,15 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that a member may answer late. Without a deadline, for the time is named in the request; asked again of another
- * member when the one that was asked is in trouble, or says nothing when the time is over: that one finds the place that the
- * call has got. Canceling it ends the call, but does not tell what became of that place.
+ * A long-polling call for a lock, barrier or latch. It has no gRPC deadline, because the request carries the wait time.
+ * If the member fails, or does not respond after the wait time, the call is retried on another member, which finds the
+ * existing queue entry. Cancelling the call leaves it unknown whether that entry still exists.
  */
 final class LongCall<Q, R> extends CompletableFuture<R> {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(25), Duration.ofSeconds(1));
-    /** How long a call that wants no wait, or whose wait is over, still looks for a member that answers. */
+    /** How long the call keeps trying members after its wait time is over. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
-    /** How much later than the end of the wait a member may tell of it. */
+    /** How long after the wait time a member's response may arrive before the member counts as unresponsive. */
     private static final Duration LATENESS = Duration.ofMillis(1500);
 
     private final Calls calls;
@@ -31,7 +31,9 @@ final class LongCall<Q, R> extends CompletableFuture<R> {
     private int attempts;
 
     /**
-     * @param request makes the request for what is left of the wait, in ms
+     * Prepares the call.
+     *
+     * @param request builds the request for the remaining wait time, in ms
      */
     LongCall(Calls calls, MethodDescriptor<Q, R> method, long waitMs, LongFunction<Q> request) {
         this.calls = calls;
@@ -44,7 +46,7 @@ final class LongCall<Q, R> extends CompletableFuture<R> {
         return startAfter(CompletableFuture.completedFuture(null));
     }
 
-    /** Starts when something else is done, and fails in time if that is never. */
+    /** Starts after another future completes. The call still times out if that never happens. */
     LongCall<Q, R> startAfter(CompletableFuture<Void> other) {
         setClock(leftNanos() + LATENESS.toNanos());
         var unused = whenComplete((answer, failure) -> end());
@@ -52,7 +54,7 @@ final class LongCall<Q, R> extends CompletableFuture<R> {
         return this;
     }
 
-    /** How often a member was asked. */
+    /** The number of attempts so far. */
     synchronized int attempts() {
         return attempts;
     }
@@ -67,7 +69,7 @@ final class LongCall<Q, R> extends CompletableFuture<R> {
         }
     }
 
-    /** The member that was asked hangs, or cannot be heard: another one knows what became of the call. */
+    /** Handles an unresponsive member by retrying on another one, which also knows the state of the queue entry. */
     private void overdue() {
         if (isDone()) {
             return;
@@ -77,7 +79,7 @@ final class LongCall<Q, R> extends CompletableFuture<R> {
                     calls.closed() ? ErrorCode.CANCELED : ErrorCode.DEADLINE_EXCEEDED,
                     calls.closed()
                             ? "client: closed (expected: open)"
-                            : "no member answered within " + PATIENCE.toSeconds() + " s after the end of the wait"));
+                            : "no member responded within " + PATIENCE.toSeconds() + " s after the end of the wait"));
             return;
         }
         Attempt hung = takeCurrent();
@@ -110,7 +112,7 @@ final class LongCall<Q, R> extends CompletableFuture<R> {
         return current == attempt;
     }
 
-    /** The attempt under way, which it is no more from now on; null if there is none. */
+    /** Clears and returns the attempt in flight; null if there is none. */
     private synchronized @Nullable Attempt takeCurrent() {
         Attempt taken = current;
         current = null;
@@ -164,7 +166,7 @@ final class LongCall<Q, R> extends CompletableFuture<R> {
             } else if (error != null && again(error)) {
                 var unused = calls.after(BACKOFF.pause(attempts), LongCall.this::attempt);
             } else {
-                fail(error != null ? error : new StoreException(ErrorCode.INTERNAL, "answer: none (expected: one)"));
+                fail(error != null ? error : new StoreException(ErrorCode.INTERNAL, "response: none (expected: one)"));
             }
         }
     }

@@ -2,9 +2,9 @@ package dev.store.api.locks;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Following the holder of a lock, until it is closed. */
+/** A handle to a running observation of a lock's holder. */
 public interface Observation extends AutoCloseable {
-    /** Completes when it is closed; fails when the cluster refuses it, or the listener throws. */
+    /** Completes when the observation is closed. Fails if the cluster rejects it or the listener throws. */
     CompletableFuture<Void> ended();
 
     @Override

@@ -12,13 +12,12 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One user's part in a place, with a share of its lease: a call that asks for it, then the lock that was granted. However the
- * user ends, it must {@linkplain #leave leave}; to do so twice does no harm.
+ * One reference to an entry in a lock queue or barrier, and to its shared lease. It belongs first to the pending
+ * request and then to the granted lock. Its user must always call {@link #leave}, which is idempotent.
  */
 final class Place {
     /**
-     * After this time nothing that a canceled call has set going can take effect any more: members propose a change within 10 s
-     * or not at all.
+     * After this time, a cancelled call can no longer take effect: members propose a write within 10 s or not at all.
      */
     private static final Duration SETTLED = Duration.ofSeconds(15);
 
@@ -30,13 +29,13 @@ final class Place {
     private final CompletableFuture<Void> free;
     private final AtomicBoolean left = new AtomicBoolean();
     private volatile long token;
-    /** Whether no attempt of the call for it is left that may still take effect. */
+    /** Whether the outcome of every attempt is known, so that none can still create the entry. */
     private volatile boolean settled;
 
     /**
-     * Takes over a share of the lease.
+     * Takes ownership of a reference to the lease.
      *
-     * @param request asks the cluster once to take the place out, by the token of its grant, 0 if that is not known
+     * @param request sends one request to remove the entry, given its fencing token, or 0 if that is unknown
      */
     Place(
             Places places,
@@ -61,7 +60,7 @@ final class Place {
         return id.owner();
     }
 
-    /** Completes when the place may be asked for. */
+    /** Completes when the entry may be requested. */
     CompletableFuture<Void> free() {
         return free;
     }
@@ -82,7 +81,10 @@ final class Place {
         shared.unlisten(lease, onLoss);
     }
 
-    /** Ends this part of a place that does not stand any more, or that ends with its lease; false if it had ended. */
+    /**
+     * Drops this reference to an entry that no longer exists, or that expires with its lease. Returns false if already
+     * dropped.
+     */
     boolean gone() {
         if (!left.compareAndSet(false, true)) {
             return false;
@@ -94,10 +96,10 @@ final class Place {
     }
 
     /**
-     * Takes note of how the call for it has ended; ends this part if that was not granted what it asked for.
+     * Records the result of the request, and drops this reference if the request failed.
      *
-     * @param attempts how many the call took; the answer tells what became of the last one only: an earlier one may have got a
-     *     place
+     * @param attempts the number of attempts. The result covers only the last one; an earlier one may have created the
+     *     entry.
      */
     void answered(int attempts, @Nullable Throwable failure) {
         settled = attempts == 1 && (failure == null || saysThatThereIsNone(failure));
@@ -119,9 +121,9 @@ final class Place {
     }
 
     /**
-     * Ends this part, and gives the place up if nobody else of this client has a part in it.
+     * Drops this reference, and removes the entry if this client has no other reference to it.
      *
-     * @return the answer to the first attempt; others follow if it fails
+     * @return the result of the first removal attempt; retries follow if it fails
      */
     CompletableFuture<Void> leave() {
         if (!left.compareAndSet(false, true)) {
@@ -134,15 +136,15 @@ final class Place {
     }
 
     /**
-     * Gives back what was granted to a call that nobody waits for any more. That the place was left before says nothing: the member
-     * that was asked to take it out may have looked for it before it came.
+     * Releases a grant that arrived after the caller abandoned the request. An earlier {@link #leave} is not enough,
+     * because the member may have handled that removal before the entry was created.
      */
     void giveBack() {
         var unused = leave();
         places.clear(id, givingUp(token));
     }
 
-    /** A member that died may have passed on what it was asked for, and nobody takes that back. */
+    /** Removes the entry again later, because a member that crashed may have forwarded the request that creates it. */
     private void lookAgainOnceSettled() {
         if (!settled) {
             var unused = places.calls().after(SETTLED, this::lookAgain);
@@ -153,12 +155,15 @@ final class Place {
         return left.get();
     }
 
-    /** Asks the cluster once more to take out a place that was left; LOCK_NOT_HELD if it is not there, or another's. */
+    /**
+     * Sends another removal for an entry that was left. Fails with LOCK_NOT_HELD if it is gone or another request uses
+     * it.
+     */
     CompletableFuture<?> leaveAgain() {
         return places.isFree(id)
                 ? request.apply(token)
                 : CompletableFuture.failedFuture(new StoreException(
-                        ErrorCode.LOCK_NOT_HELD, id.queue() + ": given back by this call's owner (expected: held)"));
+                        ErrorCode.LOCK_NOT_HELD, id.queue() + ": already released by this owner (expected: held)"));
     }
 
     private GivingUp givingUp(long as) {

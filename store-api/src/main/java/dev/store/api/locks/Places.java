@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The places that a client has in queues of locks and in barriers. An owner has one place under one lease, however many of
- * its calls ask for it or hold it: it is given up when the last of them has gone.
+ * Reference counts for a client's entries in lock queues and barriers. An owner has one entry per lease, however many
+ * of its requests wait for it or hold it. The entry is removed when the last reference is dropped.
  */
 final class Places {
-    /** What the members know a place by. */
+    /** The identity of an entry in the cluster. */
     record Id(String queue, String owner, long leaseId) {}
 
     private static final CompletableFuture<Void> NOTHING = CompletableFuture.completedFuture(null);
@@ -28,9 +28,10 @@ final class Places {
     }
 
     /**
-     * Counts one more user of a place.
+     * Adds a reference to an entry.
      *
-     * @return completes when the place may be asked for: what gives up the one before must not hit it
+     * @return a future that completes when the entry may be requested, so that a pending removal cannot delete the new
+     *     entry
      */
     synchronized CompletableFuture<Void> join(Id id) {
         users.merge(id, 1, Integer::sum);
@@ -38,15 +39,15 @@ final class Places {
         return before == null ? NOTHING : before.done();
     }
 
-    /** Counts one user less, of a place that is known not to stand, or to end by itself. */
+    /** Drops a reference to an entry that is known to be gone, or to expire on its own. */
     synchronized void forget(Id id) {
         users.computeIfPresent(id, (same, count) -> count == 1 ? null : count - 1);
     }
 
     /**
-     * Counts one user less, and gives the place up with the last.
+     * Drops a reference, and removes the entry if it was the last one.
      *
-     * @return the answer to the first attempt
+     * @return the result of the first removal attempt
      */
     CompletableFuture<Void> leave(Id id, GivingUp givingUp) {
         synchronized (this) {
@@ -60,8 +61,8 @@ final class Places {
     }
 
     /**
-     * Gives up what may stand in a place that nobody uses, after what gives it up already; whoever joins meanwhile waits for
-     * that.
+     * Removes an unreferenced entry that may still exist, after any pending removal. New requests wait for this to
+     * finish.
      */
     void clear(Id id, GivingUp givingUp) {
         GivingUp before;
@@ -90,7 +91,7 @@ final class Places {
         givenUp.remove(id, ended);
     }
 
-    /** Whether nobody uses a place, or is about to give it up. */
+    /** Whether an entry has no references and no pending removal. */
     synchronized boolean isFree(Id id) {
         return !users.containsKey(id) && !givenUp.containsKey(id);
     }

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lease that locks of one time to live share: opened for the first, ended when it was not used for as long as it
- * lives, and replaced when it is lost.
+ * A reference-counted lease that locks with the same TTL share. It is granted on first use, left to expire after it has
+ * been unused for one TTL, and replaced if it is lost.
  */
 final class SharedLease {
     /** A lock attaches two keys to its lease. The rest of the lease's limit is slack for concurrent requests. */
@@ -50,7 +50,7 @@ final class SharedLease {
         return overflow.withRoom();
     }
 
-    /** Takes a share; {@link #release} must follow. */
+    /** Adds a reference, which must be dropped with {@link #release}. */
     synchronized CompletableFuture<Lease> use() {
         users++;
         uses++;
@@ -90,7 +90,10 @@ final class SharedLease {
         var unused = present.thenAccept(Lease::letGo);
     }
 
-    /** Lets go of a lease at once if nobody has a share: what hangs on it still, and cannot be taken back, ends with it. */
+    /**
+     * Stops renewing a lease immediately if it has no references, so that entries that cannot be removed expire with
+     * it.
+     */
     void letGoIfUnused(Lease of) {
         synchronized (this) {
             CompletableFuture<Lease> present = lease;
@@ -103,8 +106,8 @@ final class SharedLease {
     }
 
     /**
-     * Tells a listener if the lease is lost, at once if it is already; a lease outlives the locks on it by far, so listeners
-     * must be {@linkplain #unlisten taken out}.
+     * Registers a listener for the loss of the lease, and calls it immediately if the lease is already lost. A lease
+     * lives much longer than its locks, so listeners must be {@linkplain #unlisten removed}.
      */
     void listen(Lease of, Consumer<StoreException> listener) {
         StoreException already;
