@@ -18,12 +18,12 @@ import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** The client of Store, its locks, its health, and configuration that follows its entries. */
+/** Auto-configures the Store client, the lock client, the health indicator and the configuration refresh. */
 @AutoConfiguration(after = RefreshAutoConfiguration.class)
 @ConditionalOnProperty(name = "store.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(StoreProperties.class)
 class StoreAutoConfiguration {
-    /** The one that has read the configuration, if any has. */
+    /** Reuses the client that imported the configuration, if there is one. */
     @Bean
     @ConditionalOnMissingBean
     StoreClient storeClient(StoreProperties properties, ObjectProvider<FollowedEntries> entries) {

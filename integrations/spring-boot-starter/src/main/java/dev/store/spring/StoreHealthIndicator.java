@@ -5,12 +5,12 @@ import dev.store.api.client.StoreClient;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 
-/** Up as long as the cluster answers and has a leader. */
+/** An actuator health indicator that is up while the cluster responds and has a leader. */
 final class StoreHealthIndicator extends AbstractHealthIndicator {
     private final StoreClient client;
 
     StoreHealthIndicator(StoreClient client) {
-        super("Store does not answer");
+        super("Store does not respond");
         this.client = client;
     }
 

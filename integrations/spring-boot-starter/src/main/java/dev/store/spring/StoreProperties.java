@@ -9,19 +9,20 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * How to reach the cluster, and as whom. The variables of the command line, such as {@code STORE_ENDPOINTS}, set these too.
+ * The connection and authentication properties. The environment variables of the command line, such as
+ * {@code STORE_ENDPOINTS}, also set them.
  *
- * @param endpoints HOST:PORT of some or all members, with commas between.
+ * @param endpoints Comma-separated HOST:PORT of some or all members.
  * @param namespace Namespace of configuration, services and locks.
- * @param token Token that proves who the application is, or @FILE with one.
- * @param username User, where there is no token.
+ * @param token Bearer token that authenticates the application, or @FILE to read it from a file.
+ * @param username User name for a password login, used if no token is set.
  * @param password Password of the user.
- * @param ca File with the authorities that may have signed the members' certificates, or "system"; encrypts.
- * @param cert File with the application's own certificate.
- * @param key File with the key of that certificate.
- * @param serverName Name that the members' certificates must have, rather than the host that is dialed.
- * @param timeout Longest time of a call.
- * @param zone Zone in which the application runs: it is registered with it, and calls instances there first.
+ * @param ca PEM file with the CA certificates to trust, or "system" for the JVM's default trust store. Enables TLS.
+ * @param cert PEM file with the application's client certificate.
+ * @param key PEM file with the key of the client certificate.
+ * @param serverName Name to expect in the members' certificates, instead of the host that is dialed.
+ * @param timeout Timeout of a call, including retries.
+ * @param zone Zone in which the application runs. It is registered with this zone, and prefers instances in it.
  * @param region Region of the zone.
  */
 @ConfigurationProperties("store")
@@ -38,7 +39,7 @@ public record StoreProperties(
         @DefaultValue("5s") Duration timeout,
         @DefaultValue("") String zone,
         @DefaultValue("") String region) {
-    /** A client for these settings; it dials when it is first used. */
+    /** Creates a client with these properties. It connects on first use. */
     public StoreClient connect() {
         StoreClientBuilder builder = StoreClient.builder().timeout(timeout);
         if (!namespace.isEmpty()) {
@@ -61,7 +62,7 @@ public record StoreProperties(
         return value == null ? "" : value;
     }
 
-    /** Nobody's secrets are shown to who prints this. */
+    /** Omits the credentials. */
     @Override
     public String toString() {
         return "StoreProperties[" + endpoints + "]";

@@ -1,4 +1,4 @@
-/** Store in applications of Spring Boot: what they set, and the client that all parts share. */
+/** The Spring Boot starter for Store: its properties, and the client that all its parts share. */
 @NullMarked
 package dev.store.spring;
 

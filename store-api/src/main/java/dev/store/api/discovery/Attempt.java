@@ -3,7 +3,10 @@ package dev.store.api.discovery;
 import java.time.Duration;
 import java.util.Optional;
 
-/** One attempt of a call, see {@link ServiceBalancer#call(DescribedCall, AttemptedCall)}. Used by one thread. */
+/**
+ * One attempt of a load-balanced call; see {@link ServiceBalancer#call(DescribedCall, AttemptedCall)}. Used by one
+ * thread.
+ */
 public final class Attempt {
     private final ServiceInstance instance;
     private final int number;
@@ -16,30 +19,33 @@ public final class Attempt {
         this.timeout = timeout;
     }
 
-    /** Whom to call. */
+    /** The instance to call. */
     public ServiceInstance instance() {
         return instance;
     }
 
-    /** 1 for the first one. */
+    /** The attempt number, starting at 1. */
     public int number() {
         return number;
     }
 
-    /** How long it may take, by the traffic policy; to be set for what is sent, as nobody else ends it. Empty for no limit. */
+    /**
+     * The timeout from the traffic policy; empty if there is none. Set it on your request, because the balancer does
+     * not enforce it.
+     */
     public Optional<Duration> timeout() {
         return timeout;
     }
 
     /**
-     * Tells the status of an answer by HTTP. The traffic policy may have it tried again; of 500 and more, the instance counts as
-     * ill.
+     * Reports the HTTP status of the response. The traffic policy may retry on it. A status of 500 or more counts as a
+     * failure of the instance.
      */
     public void answered(int httpStatus) {
         status = httpStatus;
     }
 
-    /** What was told; 0 for nothing. */
+    /** The reported HTTP status; 0 if none was reported. */
     int status() {
         return status;
     }

@@ -2,7 +2,7 @@ package dev.store.api.discovery;
 
 import dev.store.api.v1.OutlierPolicy;
 
-/** What a balancer remembers of one instance. Guarded by the balancer. */
+/** The load, latency and outlier ejection state that a balancer keeps for one instance. Guarded by the balancer. */
 final class Backend {
     private static final double EWMA_DECAY_NANOS = 10e9;
     private static final long WINDOW_NANOS = 10_000_000_000L;
@@ -11,7 +11,7 @@ final class Backend {
     private static final int DEFAULT_PERCENT = 50;
     private static final long DEFAULT_EJECTION_MS = 10_000;
     private static final int DOUBLINGS_MAX = 4;
-    /** After so long without a new ejection, it begins anew with the short one. */
+    /** After this long without an ejection, the ejection time is reset to its base value. */
     private static final long FORGIVEN_NANOS = 600_000_000_000L;
 
     private ServiceInstance instance;
@@ -19,7 +19,7 @@ final class Backend {
     private double ewmaNanos;
     private long ewmaAtNanos;
     private boolean answered;
-    /** When it answered last, or was called with nothing under way. */
+    /** When the instance last responded, or got a call while it had none in flight. */
     private long quietSinceNanos;
 
     private int failuresInARow;
@@ -44,7 +44,7 @@ final class Backend {
         instance = now;
     }
 
-    /** Whether what is remembered was seen at the place where an instance is now; else another process has its name. */
+    /** Whether the instance still has the same address and ports. If not, another process has taken its name. */
     boolean isAt(ServiceInstance now) {
         return now.address().equals(instance.address()) && now.ports().equals(instance.ports());
     }
@@ -65,15 +65,15 @@ final class Backend {
     }
 
     /**
-     * Latency to expect, in ns: that of its answers, of which a peak counts at once and fades with time, or how long it has let
-     * all callers wait.
+     * The expected latency in ns: the peak EWMA of its responses, or the time that it has been unresponsive if that is
+     * longer.
      */
     double latency(long nowNanos) {
         double faded = ewmaNanos * Math.exp(-(nowNanos - ewmaAtNanos) / EWMA_DECAY_NANOS);
         return underWay == 0 ? faded : Math.max(faded, (double) (nowNanos - quietSinceNanos));
     }
 
-    /** Whether it is being called, and nothing is known yet, or any more, of how long it takes. */
+    /** Whether the instance has calls in flight but no recent latency sample. */
     boolean owesAnswer(long nowNanos) {
         return underWay > 0 && (!answered || nowNanos - ewmaAtNanos > EWMA_DECAY_NANOS);
     }
@@ -86,7 +86,7 @@ final class Backend {
         ewmaAtNanos = nowNanos;
     }
 
-    /** Until when it is left out, if it {@linkplain #ejected is}. */
+    /** When its ejection expires, if it is {@linkplain #ejected ejected}. */
     long ejectedUntilNanos() {
         return ejectedUntilNanos;
     }
@@ -105,7 +105,7 @@ final class Backend {
         count(false, nowNanos);
     }
 
-    /** Whether it is to be left out now. */
+    /** Records a failure, and returns whether the instance should now be ejected. */
     boolean failed(OutlierPolicy policy, long nowNanos) {
         failuresInARow++;
         count(true, nowNanos);

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The instances of a service with what is remembered of them, and the choice among them: pure but for the clock and the
- * chance that it is given. Thread-safe.
+ * The load balancer's state for the instances of one service, and the selection among them. Deterministic, given its
+ * clock and random generator. Thread-safe.
  */
 final class BackendSet {
     private static final int DEFAULT_EJECTED_PERCENT = 50;
@@ -64,7 +64,7 @@ final class BackendSet {
         };
     }
 
-    /** Chooses, and counts a call as begun; null if there is nobody to call. */
+    /** Selects an instance and records the start of a call. Returns null if no instance is available. */
     synchronized @Nullable Backend begin(String key) {
         Backend called = choose(key);
         if (called != null) {
@@ -73,7 +73,7 @@ final class BackendSet {
         return called;
     }
 
-    /** The same for another attempt, see {@link #choose(String, Backend)}. */
+    /** Selects an instance for a retry and records the start of the call; see {@link #choose(String, Backend)}. */
     synchronized @Nullable Backend begin(String key, @Nullable Backend before) {
         Backend called = choose(key, before);
         if (called != null) {
@@ -83,20 +83,20 @@ final class BackendSet {
     }
 
     /**
-     * Chooses for another attempt; null if there is nobody to call.
+     * Selects an instance for a retry. Returns null if no instance is available.
      *
-     * @param before called last, and left alone if there are others; null for none
+     * @param before the instance of the previous attempt, which is avoided if there are others; null for none
      */
     synchronized @Nullable Backend choose(String key, @Nullable Backend before) {
         Backend called = choose(key);
-        // The same key, or bad luck, would meet the same one again.
+        // The same hash key, or chance, would select the same instance again.
         for (int i = 0; before != null && called == before && i < candidates.size(); i++) {
             called = choose("");
         }
         return called;
     }
 
-    /** Chooses for a call that may begin; null if there is nobody to call. */
+    /** Selects an instance. Returns null if no instance is available. */
     synchronized @Nullable Backend choose(String key) {
         long now = options.nanoClock().getAsLong();
         if (!chosen || (returnsLater && now - nextReturnNanos >= 0)) {
@@ -105,19 +105,19 @@ final class BackendSet {
         return candidates.isEmpty() ? null : strategy.choose(key, now);
     }
 
-    /** Counts a call as begun. */
+    /** Records the start of a call. */
     synchronized void begin(Backend called) {
         called.begin(options.nanoClock().getAsLong());
         strategy.began(called);
     }
 
-    /** Counts a call as ended that says nothing of the instance, such as one that the caller has given up. */
+    /** Records a finished call that says nothing about the instance, such as a cancelled one. */
     synchronized void forget(Backend called) {
         called.end();
         strategy.ended(called);
     }
 
-    /** Finds out who may be called until something changes, or one that was left out may be called again. */
+    /** Recomputes the candidates, which stay valid until the service changes or an ejection expires. */
     private void choose(long now) {
         candidates = new InstanceSelection(policy, isProtected, options.version(), options.zone(), options.region())
                 .of(backends.values(), Backend::instance, backend -> backend.ejected(now));
@@ -132,7 +132,7 @@ final class BackendSet {
         chosen = true;
     }
 
-    /** Counts a call as ended. */
+    /** Records the outcome of a call. */
     synchronized void end(Backend backend, boolean success, long latencyNanos) {
         long now = options.nanoClock().getAsLong();
         forget(backend);
@@ -145,7 +145,7 @@ final class BackendSet {
         }
     }
 
-    /** Not more than the policy allows are left out, and never all. */
+    /** Whether another instance may be ejected without exceeding the policy's limit or ejecting all instances. */
     private boolean mayEject(long now) {
         OutlierPolicy outliers = policy.getOutliers();
         int percent = outliers.getMaxEjectedPercent() == 0 ? DEFAULT_EJECTED_PERCENT : outliers.getMaxEjectedPercent();
@@ -153,7 +153,7 @@ final class BackendSet {
                 .filter(backend -> backend.ejected(now))
                 .count();
         boolean within = 100 * (ejected + 1) <= (long) percent * backends.size();
-        // Of few, one may be left out even if that is more than the share.
+        // One instance may be ejected even if that exceeds the percentage.
         return ejected + 1 < backends.size() && (within || ejected == 0);
     }
 }

@@ -5,13 +5,13 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
 /**
- * How a balancer works. The policy of the service, which is kept centrally, goes before what is said here.
+ * The options of a client-side load balancer. The service's central {@link Policy} overrides the algorithm.
  *
- * @param balancing what the policy does not say
+ * @param balancing the algorithm to use if the policy sets none
  * @param zone zone of the caller; empty if unknown
  * @param region region of the caller; empty if unknown
- * @param version version that is wanted; empty for that of the policy, else any
- * @param random where chance comes from; tests give it a seed
+ * @param version the service version to call; empty for the policy's default version, or any if there is none
+ * @param random the source of randomness; tests pass a seeded one
  * @param nanoClock monotonic time in ns
  */
 public record BalancerOptions(
@@ -21,7 +21,7 @@ public record BalancerOptions(
         String version,
         RandomGenerator random,
         LongSupplier nanoClock) {
-    /** In proportion to weights, which is one after the other where these are equal, without a zone. */
+    /** Weighted round robin, without zone preference. */
     public static final BalancerOptions DEFAULT = of(Balancing.WEIGHTED);
 
     public static BalancerOptions of(Balancing balancing) {
@@ -34,12 +34,12 @@ public record BalancerOptions(
                 System::nanoTime);
     }
 
-    /** The same for a caller in a zone of a region. */
+    /** Returns a copy for a caller in this zone and region. */
     public BalancerOptions inZone(String callerZone, String callerRegion) {
         return new BalancerOptions(balancing, callerZone, callerRegion, version, random, nanoClock);
     }
 
-    /** The same for one version of the service. */
+    /** Returns a copy that calls only this version of the service. */
     public BalancerOptions version(String wanted) {
         return new BalancerOptions(balancing, zone, region, wanted, random, nanoClock);
     }

@@ -1,17 +1,19 @@
 package dev.store.api.discovery;
 
-/** How calls are spread over instances. */
+/** A load-balancing algorithm. */
 public enum Balancing {
-    /** One after the other. */
+    /** Round robin. */
     ROUND_ROBIN,
-    /** By chance. */
+    /** Uniformly random. */
     RANDOM,
-    /** In proportion to weights, smoothly: never many in a row for the heavy one. */
+    /** Smooth weighted round robin, which interleaves the instances instead of sending bursts to the heaviest one. */
     WEIGHTED,
-    /** Of two by chance, the one with fewer calls under way for its weight. */
+    /** Power of two choices: of two random instances, the one with fewer calls in flight relative to its weight. */
     LEAST_REQUESTS,
-    /** Of two by chance, the one whose latency, as peaks are remembered and fade, promises to be lower. */
+    /** Power of two choices: of two random instances, the one with the lower expected latency (peak EWMA). */
     PEAK_EWMA,
-    /** By the key of the call, so that equal keys meet the same instance; bounded, so that a hot key overloads none. */
+    /**
+     * Consistent hashing, which sends equal keys to the same instance. Loads are bounded, so a hot key overloads none.
+     */
     CONSISTENT_HASH
 }

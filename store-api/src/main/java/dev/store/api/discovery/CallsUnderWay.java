@@ -3,17 +3,19 @@ package dev.store.api.discovery;
 import dev.store.api.v1.TrafficBreaker;
 import dev.store.api.v1.TrafficRetry;
 
-/** How many calls of a service this process has under way, and whether there may be another one. Thread-safe. */
+/**
+ * The circuit breaker and retry budget of a service: counts this process's calls and retries in flight. Thread-safe.
+ */
 final class CallsUnderWay {
     private static final int DEFAULT_BUDGET_PERCENT = 20;
 
-    /** A service that is hardly called must be able to repeat a call too. */
+    /** The minimum retry budget, so that a rarely called service can retry too. */
     private static final int RETRIES_ALWAYS = 3;
 
     private int calls;
     private int retries;
 
-    /** Counts a call as begun, unless that would be too many. */
+    /** Records the start of a call. Returns false instead if the limit is reached. */
     synchronized boolean begin(TrafficBreaker limits) {
         if (limits.getMaxRequests() > 0 && calls >= limits.getMaxRequests()) {
             return false;
@@ -26,7 +28,7 @@ final class CallsUnderWay {
         calls--;
     }
 
-    /** Counts a call as being repeated, unless that would be too many. */
+    /** Records the start of a retry. Returns false instead if the budget is used up. */
     synchronized boolean repeat(TrafficBreaker limits, TrafficRetry rule) {
         int percent = rule.getBudgetPercent() == 0 ? DEFAULT_BUDGET_PERCENT : rule.getBudgetPercent();
         boolean within = retries < Math.max(RETRIES_ALWAYS, calls * percent / 100);

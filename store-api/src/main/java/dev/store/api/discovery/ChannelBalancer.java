@@ -19,15 +19,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spreads the calls of a gRPC channel over the instances of a service as a {@link ServiceBalancer} does, by the policy of the
- * service, and learns from what becomes of them. As all balancers of grpc-java it is used within the channel's synchronization
- * context, only its pickers are not.
+ * A grpc-java load balancer that distributes a channel's calls like a {@link ServiceBalancer}: by the service's policy,
+ * and with feedback from the outcomes of calls. It runs in the channel's synchronization context, except for its
+ * pickers.
  */
 final class ChannelBalancer extends LoadBalancer {
-    /** Name by which a service config asks for it. */
+    /** The name of this load-balancing policy in a service config. */
     static final String NAME = "store_weighted";
 
-    /** The instance, at its addresses. */
+    /** The attribute of an address group that holds its instance. */
     static final Attributes.Key<ServiceInstance> INSTANCE = Attributes.Key.create("dev.store.api.discovery.instance");
 
     private final Helper helper;
@@ -41,7 +41,7 @@ final class ChannelBalancer extends LoadBalancer {
         this.helper = helper;
     }
 
-    /** Makes it known to all channels; to do so twice does no harm. */
+    /** Registers the provider for all channels. Idempotent. */
     static void register() {
         if (LoadBalancerRegistry.getDefaultRegistry().getProvider(NAME) == null) {
             LoadBalancerRegistry.getDefaultRegistry().register(new Provider());
@@ -100,7 +100,7 @@ final class ChannelBalancer extends LoadBalancer {
             if (now.getState() == ConnectivityState.IDLE) {
                 subchannel.requestConnection();
             }
-            // What has failed counts as failed until it is connected: no call waits for it for ever.
+            // A failed subchannel counts as failed until it is ready again, so that no call waits for it forever.
             if (state != ConnectivityState.TRANSIENT_FAILURE || now.getState() == ConnectivityState.READY) {
                 state = now.getState();
             }
@@ -135,7 +135,7 @@ final class ChannelBalancer extends LoadBalancer {
 
     @Override
     public void handleNameResolutionError(Status error) {
-        // What is connected stays: it is better than nothing.
+        // Keep using the existing connections, if there are any.
         if (connections.isEmpty()) {
             fail(error);
         }
@@ -173,7 +173,7 @@ final class ChannelBalancer extends LoadBalancer {
         }
         BackendSet memory =
                 memories.computeIfAbsent(to, made -> new BackendSet(BalancerOptions.of(Balancing.WEIGHTED)));
-        // Who may be called is decided already, where the target is known.
+        // The name resolver has already filtered the instances, so turn off filtering here.
         memory.update(
                 new ServiceState(to.service(), 0, true, called, true, false, 0),
                 part.policy().toBuilder()
@@ -182,7 +182,7 @@ final class ChannelBalancer extends LoadBalancer {
                         .build());
         PickResult nobody =
                 switch (stateOf(own)) {
-                    // Else the instances have changed a moment ago, and another picker comes.
+                    // In state READY, the instances have just changed and a new picker will follow.
                     case READY, CONNECTING -> PickResult.withNoResult();
                     default ->
                         PickResult.withError(
@@ -191,7 +191,7 @@ final class ChannelBalancer extends LoadBalancer {
         return new Choice(memory, ready, nobody);
     }
 
-    /** The best of some connections. */
+    /** The best state among the connections. */
     private static ConnectivityState stateOf(Collection<Connection> some) {
         boolean hope = false;
         for (Connection connection : some) {
@@ -218,9 +218,9 @@ final class ChannelBalancer extends LoadBalancer {
     }
 
     /**
-     * Whom calls to one destination meet.
+     * The instances and subchannels of one destination.
      *
-     * @param nobody result if there is none
+     * @param nobody the pick result if no instance is available
      */
     private record Choice(BackendSet instances, Map<String, Subchannel> ready, PickResult nobody) {}
 
@@ -238,7 +238,7 @@ final class ChannelBalancer extends LoadBalancer {
             ChannelRules.Way way = call.getCallOptions().getOption(ChannelRules.WAY);
             Choice choice = choices.get(destination(call, way));
             if (choice == null) {
-                // The call was steered by a newer policy, with which another picker comes.
+                // The call was routed by a newer policy, whose picker will follow.
                 return PickResult.withNoResult();
             }
             Backend chosen = way == null ? choice.instances.choose("") : choice.instances.choose(way.key, way.last);
@@ -253,7 +253,10 @@ final class ChannelBalancer extends LoadBalancer {
             return PickResult.withSubchannel(subchannel, new ChannelCalls(choice.instances, chosen));
         }
 
-        /** A call that has waited since an older policy goes where this one leads: nobody may be left at its destination. */
+        /**
+         * The destination of a call. A call queued under an older policy is routed again, because its old destination
+         * may be empty.
+         */
         private Steering.Destination destination(PickSubchannelArgs call, ChannelRules.@Nullable Way way) {
             if (way == null) {
                 return steering.main();

@@ -7,7 +7,7 @@ import io.grpc.Status;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a balancer what becomes of the calls of a gRPC channel at one instance. */
+/** Creates stream tracers that report the outcome and latency of gRPC calls at one instance to the balancer. */
 final class ChannelCalls extends ClientStreamTracer.Factory {
     private final BackendSet instances;
     private final Backend called;
@@ -35,7 +35,7 @@ final class ChannelCalls extends ClientStreamTracer.Factory {
 
         @Override
         public void inboundHeaders() {
-            // Streams last as long as they like: it is the first answer that tells how fast an instance is.
+            // Streams can be long-lived, so measure latency up to the first response.
             answeredNanos = System.nanoTime() - begunNanos;
         }
 
@@ -45,11 +45,11 @@ final class ChannelCalls extends ClientStreamTracer.Factory {
                 return;
             }
             long answered = answeredNanos;
-            // The server, which knows the deadline too, may end the call before this side does; that reads as canceled.
+            // The server may reach the deadline first, which the client sees as CANCELLED.
             boolean late = status.getCode() == Status.Code.CANCELLED && deadline != null && deadline.isExpired();
             switch (late ? Status.Code.DEADLINE_EXCEEDED : status.getCode()) {
                 case CANCELLED -> instances.forget(called);
-                // What an instance that is ill says, or does not say; the others are its answers.
+                // These codes indicate an unhealthy instance; all others are normal responses.
                 case UNAVAILABLE, DEADLINE_EXCEEDED, INTERNAL, UNKNOWN, DATA_LOSS ->
                     instances.end(called, false, System.nanoTime() - begunNanos);
                 default -> instances.end(called, true, answered > 0 ? answered : System.nanoTime() - begunNanos);

@@ -5,20 +5,23 @@ import io.grpc.Attributes;
 import java.util.Map;
 import java.util.Set;
 
-/** What a channel's balancer is told beside addresses: how calls are steered, and whom they meet at each destination of that. */
+/**
+ * The routing data that the name resolver passes to a channel's balancer: the router, and the instances of each
+ * destination.
+ */
 record ChannelPlan(Steering steering, Map<Steering.Destination, Part> parts) {
     static final Attributes.Key<ChannelPlan> KEY = Attributes.Key.create("dev.store.api.discovery.plan");
 
     /**
-     * Whom the calls to one destination may meet.
+     * The instances of one destination.
      *
-     * @param instances by {@link #nameOf}
-     * @param policy how one is chosen
-     * @param nobody what to say if there is none
+     * @param instances their names, as {@link #nameOf} returns them
+     * @param policy the policy that selects among them
+     * @param nobody the error message if there are none
      */
     record Part(Set<String> instances, ServicePolicy policy, String nobody) {}
 
-    /** What tells an instance from those of all services. */
+    /** A name for an instance that is unique across services. */
     static String nameOf(ServiceInstance instance) {
         return instance.service() + "/" + instance.name();
     }

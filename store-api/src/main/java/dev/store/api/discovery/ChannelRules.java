@@ -25,14 +25,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the calls of a gRPC channel obey a traffic policy: for each it chooses a route, and with it where to, how long and how often.
- * It is the way by which grpc-java's own xDS does so, and the only one that sees headers before a call has its time limit.
+ * Applies a traffic policy to the calls of a gRPC channel. For each call it selects a route, which determines the
+ * destination, timeout and retries. It uses the same internal API as grpc-java's xDS support, which is the only one
+ * that sees the headers before a call's deadline is set.
  */
 final class ChannelRules extends InternalConfigSelector {
-    /** Where a call goes to, and what has become of it so far. */
+    /** The call option that carries the routing state of a call. */
     static final CallOptions.Key<Way> WAY = CallOptions.Key.create("dev.store.api.discovery.way");
 
-    /** Failures that are always made up for; then as many as the budget allows. */
+    /**
+     * The size of gRPC's retry token bucket, which allows an initial burst of failures before the retry budget applies.
+     */
     private static final double RETRY_TOKENS = 100;
 
     private static final int DEFAULT_BUDGET_PERCENT = 20;
@@ -41,7 +44,7 @@ final class ChannelRules extends InternalConfigSelector {
     private final CallsUnderWay underWay;
     private final IdentityHashMap<TrafficRules, Object> configs = new IdentityHashMap<>();
 
-    /** The way of one call, with all its attempts. */
+    /** The routing state of one call, shared by all its attempts. */
     static final class Way {
         final Steering by;
         final Steering.Destination to;
@@ -67,14 +70,16 @@ final class ChannelRules extends InternalConfigSelector {
         }
     }
 
-    /** What a channel's service config says of how many calls may be repeated; that is one number for all its calls. */
+    /** The {@code retryThrottling} section of the service config. It applies to all calls of the channel. */
     static Map<String, ?> throttling(TrafficPolicy policy) {
         int budget = policy.getRules().getRetry().getBudgetPercent();
         return Map.of("maxTokens", RETRY_TOKENS, "tokenRatio", (budget == 0 ? DEFAULT_BUDGET_PERCENT : budget) / 100.0);
     }
 
-    /** Rules in the form of <a href="https://github.com/grpc/grpc-proto/blob/master/grpc/service_config/service_config.proto">
-     * service_config.proto</a>. */
+    /**
+     * Converts rules to a method config of <a
+     * href="https://github.com/grpc/grpc-proto/blob/master/grpc/service_config/service_config.proto">service_config.proto</a>.
+     */
     private static Map<String, ?> methodConfig(TrafficRules rules) {
         Map<String, Object> config = new HashMap<>();
         config.put("name", List.of(Map.of()));
@@ -83,7 +88,7 @@ final class ChannelRules extends InternalConfigSelector {
         }
         TrafficRetry retry = rules.getRetry();
         Set<String> statuses = new RetryRule(retry).statuses();
-        // A rule for answers by HTTP only is none for gRPC, which refuses it.
+        // gRPC rejects a retry policy without status codes, as when a rule has only HTTP statuses.
         if (retry.getAttempts() > 1 && !statuses.isEmpty()) {
             config.put(
                     "retryPolicy",
@@ -113,12 +118,13 @@ final class ChannelRules extends InternalConfigSelector {
         Object config = configs.get(steered.rules());
         if (config == null) {
             return Result.forError(Status.INTERNAL.withDescription(
-                    "traffic policy: rules that gRPC does not take: " + steered.rules()));
+                    "traffic policy: gRPC does not accept these rules: " + steered.rules()));
         }
         if (!underWay.begin(steering.policy().getBreaker())) {
             return Result.forError(Status.UNAVAILABLE.withDescription(
-                    "calls under way: " + steering.policy().getBreaker().getMaxRequests()
-                            + " (expected: fewer, by the traffic policy of the service)"));
+                    "calls in flight: " + steering.policy().getBreaker().getMaxRequests()
+                            + " (expected: fewer; the circuit breaker of the service's traffic policy"
+                                    + " allows no more)"));
         }
         return Result.newBuilder()
                 .setConfig(config)
@@ -126,7 +132,7 @@ final class ChannelRules extends InternalConfigSelector {
                 .build();
     }
 
-    /** A call as routes see it. */
+    /** Adapts a gRPC call for route matching. */
     record GrpcCall(PickSubchannelArgs args) implements TrafficCall {
         @Override
         public String path() {
@@ -149,7 +155,7 @@ final class ChannelRules extends InternalConfigSelector {
         }
     }
 
-    /** Sends a call on its way, and notes when it ends. */
+    /** Attaches the routing state to a call, and decrements the in-flight count when the call closes. */
     private final class Counted implements ClientInterceptor {
         private final Way way;
 

@@ -7,14 +7,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a call is about, for the routes of a traffic policy. Immutable.
+ * The request attributes that the routes of a traffic policy match on. Immutable.
  *
  * <pre>{@code
  * DescribedCall.of("GET", "/orders/7").header("x-customer", "beta")
  * }</pre>
  */
 public final class DescribedCall implements TrafficCall {
-    /** A call of which nothing is known. */
+    /** The attributes of a call that the caller has not described. */
     static final DescribedCall UNKNOWN = of("GET", "/");
 
     private final String method;
@@ -32,19 +32,19 @@ public final class DescribedCall implements TrafficCall {
     /**
      * Describes a call.
      *
-     * @param method of HTTP; POST for gRPC
-     * @param path with its query, if there is one; of gRPC {@code /package.Service/Method}
+     * @param method the HTTP method; POST for gRPC
+     * @param path the path with its query, if any; for gRPC {@code /package.Service/Method}
      */
     public static DescribedCall of(String method, String path) {
         return new DescribedCall(method, path, "", Map.of());
     }
 
-    /** The same to a host. */
+    /** Returns a copy with this host. */
     public DescribedCall host(String name) {
         return new DescribedCall(method, path, name, headers);
     }
 
-    /** The same with one more header. */
+    /** Returns a copy with an additional header. */
     public DescribedCall header(String name, String value) {
         Map<String, String> more = new TreeMap<>(headers);
         more.merge(name.toLowerCase(Locale.ROOT), value, (first, next) -> first + "," + next);

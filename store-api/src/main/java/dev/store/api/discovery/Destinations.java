@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows a service, its traffic policy, and the services that routes of that lead to. A policy is in force when all of those are
- * known, so that no call is lost on the way to a new one.
+ * Watches a service, its traffic policy, and the services that the policy routes to. A new policy takes effect only
+ * when all of those services have been loaded, so that no call fails during the switch.
  */
 final class Destinations implements AutoCloseable {
     /** How long the first calls wait for the services that the policy leads to. The caller may not be allowed to read one. */
@@ -34,9 +34,9 @@ final class Destinations implements AutoCloseable {
     private boolean awaitsTargets = true;
     private boolean closed;
 
-    /** Is told of what changes, on several threads; may block. */
+    /** Receives change notifications. It is called on several threads, and may block. */
     interface Listener {
-        /** Instances or the policy have changed; told first when both are known. */
+        /** The instances or the policy have changed. First called when both have been loaded. */
         void changed();
 
         /** Watching the service was interrupted. */
@@ -75,10 +75,10 @@ final class Destinations implements AutoCloseable {
         return this;
     }
 
-    /** One service. */
+    /** The watch of one service. */
     private final class Followed implements ServiceListener {
         private final boolean main;
-        /** Known only after it has begun. */
+        /** Completes once the watch has started. */
         private final CompletableFuture<Following> watch = new CompletableFuture<>();
 
         private volatile @Nullable ServiceState state;
@@ -120,7 +120,7 @@ final class Destinations implements AutoCloseable {
         begun.forEach((name, one) -> one.watch.complete(services.follow(name, one)));
     }
 
-    /** Several may run at a time: each takes the newest policy, so that it is in force at the end. */
+    /** Adopts the newest policy. Concurrent runs are safe, because each reads the newest one. */
     private void steer(boolean known) {
         Steering next;
         synchronized (this) {
@@ -132,7 +132,10 @@ final class Destinations implements AutoCloseable {
         settle();
     }
 
-    /** A policy with an expression that this client cannot read leaves all as it was; newer members may know more. */
+    /**
+     * Compiles a policy. Keeps the previous one if a regular expression is invalid here, although a newer member
+     * accepted it.
+     */
     private Steering understood(TrafficPolicy policy) {
         try {
             return new Steering(service, policy);
@@ -147,7 +150,7 @@ final class Destinations implements AutoCloseable {
                 .collect(Collectors.toSet());
     }
 
-    /** Puts the wanted policy in force if all is known that it leads to, and tells of the change. */
+    /** Activates the pending policy if all its target services have been loaded, and notifies the listener. */
     private void settle() {
         synchronized (this) {
             if (closed || !policyKnown || state(service) == null) {
@@ -166,7 +169,7 @@ final class Destinations implements AutoCloseable {
         forget();
     }
 
-    /** Follows no service any more that no route leads to. */
+    /** Closes the watches of services that no route leads to anymore. */
     private void forget() {
         Map<String, Followed> gone = new HashMap<>(followed());
         synchronized (this) {
@@ -187,12 +190,12 @@ final class Destinations implements AutoCloseable {
         return Map.copyOf(followed);
     }
 
-    /** How calls are steered now. */
+    /** The router of the active policy. */
     synchronized Steering steering() {
         return inForce;
     }
 
-    /** What is known of a service; null before anything is. */
+    /** The state of a service; null until it has been loaded. */
     synchronized @Nullable ServiceState state(String name) {
         Followed one = followed.get(name);
         return one == null ? null : one.state;

@@ -22,15 +22,15 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows services over streams, one after the other: each begins with all there is, of which the listener is told what
- * differs from what it has seen. A later stream asks for a state no older than that of the one before.
+ * A service watch that resumes after failures. Each new stream starts with the full state, and the listener gets only
+ * the differences from what it has seen. A new stream requests a state at least as new as that of the previous one.
  */
 final class Following implements ServiceWatch {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(50), Duration.ofSeconds(2));
-    /** A connection that is not refused but not answered either must not keep the last known state back. */
+    /** How long to wait for a hanging connection before the cached state is used. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-    /** Members come back, and the client moves: once in a while its watches follow. */
+    /** The interval at which the watch reconnects, so that it follows the client to a member that has come back. */
     private static final Backoff STAY = Backoff.of(Duration.ofMinutes(30), Duration.ofMinutes(30));
 
     private record Key(String node, String id) implements Comparable<Key> {
@@ -41,7 +41,7 @@ final class Following implements ServiceWatch {
         }
     }
 
-    /** All that a stream has said of one service. */
+    /** The state of one service, as received from a stream. */
     private static final class Known {
         private final Map<Key, ServiceInstance> instances = new TreeMap<>();
         private @Nullable ServiceSummary summary;
@@ -111,14 +111,14 @@ final class Following implements ServiceWatch {
             stream = opened;
             opened.send(request.toBuilder()
                     .setNamespace(calls.namespace())
-                    // What this client has been shown, it is not shown as undone.
+                    // Never go back behind a revision that this client has seen.
                     .setAtLeastRevision(Math.max(calls.seen(), stale ? 0 : revision))
                     .build());
             opened.halfClose();
         }
     }
 
-    /** Begins another stream, at the member that the client asks now, without a word to the listener. */
+    /** Reconnects to the member that the client currently uses, without notifying the listener. */
     void moveOn() {
         Calls.Stream<WatchServicesRequest> open;
         synchronized (lock) {
@@ -207,7 +207,7 @@ final class Following implements ServiceWatch {
         deliver();
     }
 
-    /** If no member has answered yet, shows what was known when this client last ran. */
+    /** If no member has responded yet, delivers the state that was cached by the previous run. */
     private void showLastKnown() {
         LastKnownFile from = file;
         synchronized (lock) {
@@ -240,7 +240,7 @@ final class Following implements ServiceWatch {
         try {
             calls.workers().execute(this::run);
         } catch (RejectedExecutionException e) {
-            // The executor was shut down under the watch, or is full: better late on this thread than never.
+            // The executor is shut down or saturated, so deliver on this thread.
             run();
         }
     }

@@ -1,6 +1,6 @@
 package dev.store.api.discovery;
 
-/** One hash of text, the same on all machines and in all versions, so that all clients agree. */
+/** A string hash that is stable across machines and versions, so that all clients map a key to the same instance. */
 final class Hashing {
     private Hashing() {}
 

@@ -2,13 +2,13 @@ package dev.store.api.discovery;
 
 import dev.store.api.v1.HealthStatus;
 
-/** How an instance or a check is, from best to worst. */
+/** The health of an instance or a check, from best to worst. */
 public enum Health {
-    /** In order. */
+    /** Healthy. */
     PASSING(HealthStatus.HEALTH_STATUS_PASSING),
-    /** Serves, but something is not as it should be. */
+    /** Degraded, but still serving. */
     WARNING(HealthStatus.HEALTH_STATUS_WARNING),
-    /** Does not serve. */
+    /** Unhealthy, and not serving. */
     CRITICAL(HealthStatus.HEALTH_STATUS_CRITICAL);
 
     private final HealthStatus status;
@@ -21,7 +21,7 @@ public enum Health {
         return status;
     }
 
-    /** What a status on the wire means; one that this version does not know is taken for the worst. */
+    /** Converts a protobuf status. A status that this client version does not know counts as critical. */
     static Health of(HealthStatus status) {
         for (Health health : values()) {
             if (health.status == status) {

@@ -18,21 +18,28 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps all instances of a client in one namespace alive: those about due go in one message, on one stream. A stream that
- * fails, or does not answer in time, is left for one to another member.
+ * Sends the heartbeats of all instances of a client in one namespace. Heartbeats that are due, or nearly due, are
+ * batched into one message on one stream. If the stream fails or is unresponsive, the sender switches to another
+ * member.
  */
 final class Heart {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(50), Duration.ofSeconds(1));
-    /** Members come back, and the client moves: once in a while its heartbeats follow. */
+    /** The interval at which the stream reconnects, so that it follows the client to a member that has come back. */
     private static final Backoff STAY = Backoff.of(Duration.ofMinutes(30), Duration.ofMinutes(30));
 
     private static final long SHORTEST_WAIT_MS = 20;
     private static final long LONGEST_WAIT_MS = 5_000;
     private static final long SHORTEST_PATIENCE_MS = 500;
-    /** A message is due when a third of the time is over; in what is left, several members can be asked in turn. */
+    /**
+     * The response timeout is the TTL divided by this. A heartbeat is due after a third of the TTL, so several members
+     * can be tried.
+     */
     private static final int PATIENCES_IN_TTL = 9;
 
-    /** A cluster that was restored from a backup may not know an instance, however long that may be silent. */
+    /**
+     * Caps the interval, so that an instance with a long TTL soon notices if a cluster restored from a backup does not
+     * know it.
+     */
     private static final long LONGEST_INTERVAL_NANOS = 30_000_000_000L;
 
     private record Sent(List<RegisteredInstance> instances, long atNanos) {}
@@ -47,7 +54,7 @@ final class Heart {
     private long pausedUntilNanos = System.nanoTime();
     private long stayUntilNanos;
     private int failures;
-    /** Clients that lose a member together do not all come to the next one together. */
+    /** Jitter factor of the response timeout, so that the clients of a failed member do not all fail over at once. */
     private double share = nextShare();
 
     Heart(Calls calls) {
@@ -75,7 +82,7 @@ final class Heart {
         return Math.min(instance.ttlMs() * 1_000_000 / 3, LONGEST_INTERVAL_NANOS);
     }
 
-    /** Sends what is due, leaves a stream that does not answer, and sets the clock for the next time. */
+    /** Sends the heartbeats that are due, abandons an unresponsive stream, and schedules the next run. */
     private void beat() {
         Calls.Stream<HeartbeatRequest> unused = null;
         Calls.Stream<HeartbeatRequest> left = null;
@@ -124,7 +131,7 @@ final class Heart {
         List<RegisteredInstance> due = new ArrayList<>();
         boolean any = false;
         for (Map.Entry<RegisteredInstance, Long> entry : dueNanos.entrySet()) {
-            // Those nearly due go along, so that the beats of many become one.
+            // Include those that are nearly due, so that heartbeats are batched.
             if (entry.getValue() - now <= interval(entry.getKey()) / 4) {
                 due.add(entry.getKey());
                 any |= entry.getValue() - now <= 0;
@@ -181,9 +188,9 @@ final class Heart {
                 }
             }
         }
-        // If it fails, the next heartbeat finds out again. One that another process has taken over is left to that:
-        // when
-        // that goes too, the cluster forgets the instance, and this one comes back.
+        // Register unknown instances again; if that fails, the next heartbeat retries. An instance that another process
+        // has replaced is left alone. When that process stops too, the cluster removes the instance, and this client
+        // registers it again.
         for (RegisteredInstance instance : forgotten) {
             var unused = instance.again();
         }
@@ -219,8 +226,8 @@ final class Heart {
     }
 
     /**
-     * How long an answer may take: a part of the shortest time to live, within bounds. A heartbeat counts also if its answer is
-     * not waited for.
+     * The response timeout: a bounded fraction of the shortest TTL. A heartbeat counts even if the client stops waiting
+     * for it.
      */
     private long patienceNanos() {
         long patience = LONGEST_WAIT_MS;

@@ -7,21 +7,21 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Which instances of a service may be called: those that are well, of the wanted version, and near. The one choice of balancers
- * and gRPC channels, also when they know the service from a file; members choose alike.
+ * Filters the instances of a service by health, version and locality. Balancers and gRPC channels share this logic,
+ * also for cached state, and the members apply the same rules.
  *
- * @param isProtected whether so many have failed that those are called too
- * @param version empty for that of the policy, else any
+ * @param isProtected whether so many instances are unhealthy that those are called too (panic mode)
+ * @param version empty for the policy's default version, or any if there is none
  * @param zone zone of the caller; empty if unknown
  * @param region region of the caller; empty if unknown
  */
 record InstanceSelection(ServicePolicy policy, boolean isProtected, String version, String zone, String region) {
 
     /**
-     * Those that may be called now, in the order given.
+     * Returns the instances that may be called now, in the given order.
      *
-     * @param instance tells the instance of each
-     * @param leftOut what the caller leaves out for a while because of what it has seen, as long as there are others
+     * @param instance extracts the instance from an element
+     * @param leftOut whether an element is ejected; ejected elements are used only if there are no others
      */
     <T> List<T> of(Collection<T> all, Function<T, ServiceInstance> instance, Predicate<T> leftOut) {
         List<T> usable =
@@ -31,7 +31,7 @@ record InstanceSelection(ServicePolicy policy, boolean isProtected, String versi
         if (!well.isEmpty()) {
             return well;
         }
-        // All of the zone are left out: others, if there are any, before those.
+        // All local instances are ejected, so prefer remote ones if there are any.
         List<T> elsewhere = usable.stream().filter(leftOut.negate()).toList();
         return elsewhere.isEmpty() ? near : elsewhere;
     }

@@ -18,8 +18,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was last known of a service, on disk, so that a client can start while the whole cluster is down. Written beside
- * and moved into place; a file that is torn, changed or of another form is taken for none.
+ * The on-disk cache of a service's last known state, which lets a client start while the whole cluster is down. The
+ * file is replaced atomically. A torn, corrupt or foreign file is ignored.
  */
 final class LastKnownFile {
     private static final int MAGIC = 0x53745376;
@@ -33,7 +33,7 @@ final class LastKnownFile {
     private boolean writing;
 
     LastKnownFile(Path folder, String namespace, String service) {
-        // Both are names that are fit for files, but for ':' on some systems.
+        // Both names are valid in file names, except for ':' on some systems.
         String name = (namespace.isEmpty() ? "default" : namespace) + "." + service.replace(':', '%');
         this.file = folder.resolve(name + ".services");
     }
@@ -59,7 +59,10 @@ final class LastKnownFile {
         }
     }
 
-    /** Writes a state with its policy, and waits for a moment: a disk that hangs costs no more than the file. */
+    /**
+     * Writes a state and its policy in the background. Waits only briefly, so that a hung disk does not block the
+     * watch.
+     */
     void write(ServiceState state, ServicePolicy policy) {
         WatchServicesResponse.Builder content =
                 WatchServicesResponse.newBuilder().setRevision(state.revision());
@@ -131,7 +134,7 @@ final class LastKnownFile {
             }
             Files.move(beside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            System.getLogger(LastKnownFile.class.getName()).log(System.Logger.Level.WARNING, "not written: " + file, e);
+            System.getLogger(LastKnownFile.class.getName()).log(System.Logger.Level.WARNING, "cannot write the service cache " + file, e);
         }
     }
 }

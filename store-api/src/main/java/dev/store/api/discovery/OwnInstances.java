@@ -9,7 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The instances that this client has registered in one namespace: of each name the one registered last. Thread-safe. */
+/**
+ * The instances that this client has registered in one namespace, with the latest registration of each. Thread-safe.
+ */
 final class OwnInstances {
     private final String registration = UUID.randomUUID().toString();
     private final Map<InstanceRef, RegisteredInstance> byName = new HashMap<>();
@@ -21,7 +23,10 @@ final class OwnInstances {
         this.heart = new Heart(calls);
     }
 
-    /** Tells the instances of this client from equally named ones that others register. */
+    /**
+     * The registration id, which distinguishes this client's instances from those that others register under the same
+     * name.
+     */
     String registration() {
         return registration;
     }
@@ -30,12 +35,12 @@ final class OwnInstances {
         return heart;
     }
 
-    /** Makes a call that registers or removes an instance when those made before of the same name have ended. */
+    /** Runs a register or deregister call after the earlier calls for the same instance have finished. */
     <T> CompletableFuture<T> inTurn(InstanceRef name, Supplier<CompletableFuture<T>> call) {
         return turns.take(name, call);
     }
 
-    /** Takes in one that was registered; it goes on where the one of its name was. */
+    /** Adds a registered instance. It inherits the check reports of an earlier registration under the same name. */
     void take(RegisteredInstance registered) {
         RegisteredInstance before;
         synchronized (this) {
@@ -51,7 +56,7 @@ final class OwnInstances {
         }
     }
 
-    /** The one of a name; null if this client has registered none, or has let go of it. */
+    /** The instance with this name; null if this client has not registered it, or no longer maintains it. */
     synchronized @Nullable RegisteredInstance find(InstanceRef name) {
         return byName.get(name);
     }
@@ -60,7 +65,7 @@ final class OwnInstances {
         return find(registered.name()) == registered;
     }
 
-    /** Takes note of one that is to be taken back, until its name is registered again. */
+    /** Marks a registration for rollback, until its name is registered again. */
     synchronized void markUnwanted(RegisteredInstance registered) {
         unwanted.put(registered.name(), registered);
     }
@@ -73,7 +78,7 @@ final class OwnInstances {
         unwanted.remove(registered.name(), registered);
     }
 
-    /** Lets go of one, unless another has taken its place. */
+    /** Stops maintaining an instance, unless a newer registration has replaced it. */
     void remove(RegisteredInstance registered) {
         synchronized (this) {
             byName.remove(registered.name(), registered);

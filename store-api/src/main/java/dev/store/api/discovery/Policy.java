@@ -6,16 +6,16 @@ import dev.store.api.v1.ServicePolicy;
 import java.time.Duration;
 
 /**
- * What holds for a service as a whole, kept centrally and pushed to all who watch or balance over it; see {@code
- * ServicePolicy} in discovery.proto for the meaning of each part. Immutable: each method gives another one. What is not
- * said has its default.
+ * The settings of a whole service: protection, load balancing and outlier ejection. The cluster stores them and pushes
+ * them to all watchers and balancers; see {@code ServicePolicy} in discovery.proto for each field and its default.
+ * Immutable; each method returns a new one.
  *
  * <pre>{@code
  * store.services().setPolicy("payments", Policy.DEFAULT.balancing(Balancing.PEAK_EWMA).protectPercent(50)).join();
  * }</pre>
  */
 public final class Policy {
-    /** Defaults everywhere. */
+    /** The policy with all defaults. */
     public static final Policy DEFAULT = new Policy(ServicePolicy.getDefaultInstance());
 
     private final ServicePolicy policy;
@@ -40,52 +40,55 @@ public final class Policy {
         return of(policy.toBuilder().setOutliers(changed));
     }
 
-    /** Below this share of healthy instances, 0 to 100 percent, all are returned and none is removed; 0 means never. */
+    /**
+     * Sets the protection threshold (Envoy's panic threshold), 0 to 100; 0 disables it. Below this percentage of
+     * healthy instances, all instances are returned and removals are delayed.
+     */
     public Policy protectPercent(int percent) {
         return of(policy.toBuilder().setProtectPercent(percent));
     }
 
-    /** How long protection holds a removal back, at most 30 days. */
+    /** Sets the maximum time by which protection delays a removal, at most 30 days. */
     public Policy protectHold(Duration hold) {
         return of(policy.toBuilder().setProtectHoldMs(hold.toMillis()));
     }
 
-    /** How balancers choose, whatever their own option says. */
+    /** Sets the load-balancing algorithm, which overrides the balancers' own options. */
     public Policy balancing(Balancing balancing) {
         return of(policy.toBuilder().setBalancing(proto(balancing)));
     }
 
-    /** Whether the caller's own zone and region come first; they do by default. */
+    /** Sets whether callers prefer their own zone and region. They do by default. */
     public Policy zonePreference(boolean preferred) {
         return of(policy.toBuilder().setNoZonePreference(!preferred));
     }
 
-    /** Least healthy instances in the caller's zone for it to be preferred, 1 to 1,000. */
+    /** Sets the minimum number of healthy instances in the caller's zone for that zone to be preferred, 1 to 1,000. */
     public Policy zoneMinHealthy(int least) {
         return of(policy.toBuilder().setZoneMinHealthy(least));
     }
 
-    /** The version that callers get who name none. */
+    /** Sets the version for callers that specify none. */
     public Policy defaultVersion(String version) {
         return of(policy.toBuilder().setDefaultVersion(version));
     }
 
-    /** Failed calls in a row after which a caller leaves an instance out, 1 to 1,000; -1 means never. */
+    /** Sets the number of consecutive failures after which a caller ejects an instance, 1 to 1,000; -1 means never. */
     public Policy ejectAfter(int consecutiveFailures) {
         return outliers(policy.getOutliers().toBuilder().setConsecutiveFailures(consecutiveFailures));
     }
 
-    /** Share of failed calls after which a caller leaves an instance out, 1 to 100 percent; -1 means never. */
+    /** Sets the percentage of failed calls at which a caller ejects an instance, 1 to 100; -1 means never. */
     public Policy ejectErrorPercent(int percent) {
         return outliers(policy.getOutliers().toBuilder().setErrorPercent(percent));
     }
 
-    /** How long an instance is left out the first time, 100 ms to 1 h. */
+    /** Sets the duration of an instance's first ejection, 100 ms to 1 h. */
     public Policy ejection(Duration time) {
         return outliers(policy.getOutliers().toBuilder().setEjectionMs(time.toMillis()));
     }
 
-    /** Most instances left out at a time, 1 to 100 percent. */
+    /** Sets the maximum percentage of instances that are ejected at once, 1 to 100. */
     public Policy maxEjectedPercent(int percent) {
         return outliers(policy.getOutliers().toBuilder().setMaxEjectedPercent(percent));
     }

@@ -15,15 +15,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the traffic policy of one service over streams, one after the other. What was known last holds while there is none; where
- * members are too old to know of policies, or the caller may not see them, there is none.
+ * Watches the traffic policy of one service, and resumes after failures. The last known policy applies while it is
+ * disconnected. There is no policy if the members are too old to support policies, or if the caller may not read them.
  */
 final class PolicyWatch implements AutoCloseable {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(50), Duration.ofSeconds(2));
     private static final Duration UNTIL_UPGRADED = Duration.ofSeconds(30);
-    /** Each refusal is written down, and counted. */
+    /** The retry interval after PERMISSION_DENIED. It is long because the server logs and counts each denial. */
     private static final Duration UNTIL_GRANTED = Duration.ofMinutes(5);
-    /** Calls do not wait longer for a policy that cannot be asked for. */
+    /** How long calls wait for the policy before they proceed without it. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private final Calls calls;
@@ -38,12 +38,16 @@ final class PolicyWatch implements AutoCloseable {
     private int failures;
     private TrafficPolicy last = TrafficPolicy.getDefaultInstance();
     private long revision;
-    /** What the present stream has said before it was in step. */
+    /** The policy received on the current stream, which applies only after the end-of-snapshot marker. */
     private TrafficPolicy arriving = TrafficPolicy.getDefaultInstance();
 
     private boolean inStep;
 
-    /** @param told gets each policy, and the default one where there is none any more; must not block */
+    /**
+     * Creates the watch.
+     *
+     * @param told receives each policy, or the default one if the policy is deleted; must not block
+     */
     PolicyWatch(Calls calls, String service, Consumer<TrafficPolicy> told) {
         this.calls = calls;
         this.service = service;
@@ -56,7 +60,7 @@ final class PolicyWatch implements AutoCloseable {
         return this;
     }
 
-    /** Completes when it is known whether there is a policy, or that this cannot be known now. */
+    /** Completes when the policy or its absence is known, or when it cannot be loaded now. */
     CompletableFuture<Void> known() {
         return known;
     }
@@ -90,7 +94,7 @@ final class PolicyWatch implements AutoCloseable {
         opened.halfClose();
     }
 
-    /** In order, also of different streams: a policy that was replaced never comes back. */
+    /** Applies policies in revision order, even across streams, so that a replaced policy never comes back. */
     private synchronized void received(Object token, TrafficWatchResponse message) {
         if (token != current) {
             return;

@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance that this client has registered, and keeps alive if it is ephemeral. Should the cluster forget it, it comes back
- * as it was last: with the health, the weight and the state of draining that this client has told. Thread-safe.
+ * An instance that this client has registered, and sends heartbeats for if it is ephemeral. If the cluster removes it,
+ * the client registers it again with its latest health, weight and draining state. Thread-safe.
  */
 public final class RegisteredInstance implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -42,7 +42,7 @@ public final class RegisteredInstance implements AutoCloseable {
         return name;
     }
 
-    /** Names the instance as long as it is that of this client. */
+    /** A reference that matches the instance only while it belongs to this client's registration. */
     InstanceRef ref() {
         return name.toBuilder().setRegistration(services.own().registration()).build();
     }
@@ -64,8 +64,8 @@ public final class RegisteredInstance implements AutoCloseable {
     }
 
     /**
-     * The address of the instance whose place this one has taken, if that was another address. Unless it has moved, two machines use
-     * the same node and id.
+     * The address of the instance that this registration replaced, if that address was different. Unless the instance
+     * has moved, this means that two machines use the same node and id.
      */
     public Optional<String> replacedAddress() {
         return Optional.of(replacedAddress).filter(address -> !address.isEmpty());
@@ -75,7 +75,7 @@ public final class RegisteredInstance implements AutoCloseable {
         reports.takeOver(before.reports, description());
     }
 
-    /** Takes note of a change that has taken effect. */
+    /** Records an update that the cluster has applied. */
     synchronized void changed(UpdateInstanceRequest.Builder change) {
         Instance.Builder changed = description.toBuilder();
         if (change.hasDraining()) {
@@ -87,7 +87,7 @@ public final class RegisteredInstance implements AutoCloseable {
         description = changed.build();
     }
 
-    /** Registers it again as it was last, after the cluster has forgotten it. */
+    /** Registers the instance again in its latest state, after the cluster has removed it. */
     CompletableFuture<Void> again() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         synchronized (this) {
@@ -110,7 +110,10 @@ public final class RegisteredInstance implements AutoCloseable {
         return done;
     }
 
-    /** Until the cluster has what is wanted now: it may be drained meanwhile, or be let go of before its turn comes. */
+    /**
+     * Registers until the cluster has the current state, which can change during the call. Does nothing if the instance
+     * was released.
+     */
     private CompletableFuture<Void> register() {
         if (!services.own().has(this)) {
             return CompletableFuture.completedFuture(null);
@@ -121,7 +124,7 @@ public final class RegisteredInstance implements AutoCloseable {
                         response -> sent.equals(description()) ? CompletableFuture.completedFuture(null) : register());
     }
 
-    /** Says again what was reported last of each check: the cluster may have forgotten it with the instance. */
+    /** Resends the last report of each check, which the cluster may have removed with the instance. */
     CompletableFuture<Void> repeatReports() {
         return CompletableFuture.allOf(reports.all().stream().map(this::repeat).toArray(CompletableFuture<?>[]::new));
     }
@@ -130,7 +133,7 @@ public final class RegisteredInstance implements AutoCloseable {
         return services.send(ref(), report).handle((done, failure) -> failure).thenCompose(failure -> {
             Report last = reports.last(report.check());
             if (last != null && !last.equals(report)) {
-                return repeat(last); // What was reported meanwhile may have been overtaken.
+                return repeat(last); // This resend may have overwritten a newer report.
             }
             if (failure != null
                     && isOpen(GrpcErrors.fromGrpc(failure))
@@ -143,7 +146,7 @@ public final class RegisteredInstance implements AutoCloseable {
         });
     }
 
-    /** Whether an error says nothing of the report, so that it is to be sent again. */
+    /** Whether the report should be sent again after this error. */
     private static boolean isOpen(StoreException failure) {
         return switch (failure.code()) {
             case INSTANCE_NOT_FOUND, CHECK_NOT_FOUND, INVALID_ARGUMENT -> false;
@@ -151,7 +154,7 @@ public final class RegisteredInstance implements AutoCloseable {
         };
     }
 
-    /** Keeps new callers away, before it ends. */
+    /** Drains the instance, so that it gets no new traffic before it shuts down. */
     public CompletableFuture<Void> drain() {
         UpdateInstanceRequest.Builder change =
                 UpdateInstanceRequest.newBuilder().setRef(ref()).setDraining(true);
@@ -165,8 +168,8 @@ public final class RegisteredInstance implements AutoCloseable {
     }
 
     /**
-     * Reports the health of a check that was registered as reported. If the cluster has forgotten the instance, it is registered
-     * again with what was reported.
+     * Reports the health of a {@linkplain Registration#reportedCheck reported check}. If the cluster has removed the
+     * instance, it is registered again with this report.
      */
     public CompletableFuture<Void> report(String check, Health health, String output) {
         Report report = new Report(check, health, output);
@@ -183,7 +186,7 @@ public final class RegisteredInstance implements AutoCloseable {
         });
     }
 
-    /** Whether the cluster does not know an instance any more that this client keeps alive. */
+    /** Whether the error means that the cluster has removed an instance that this client still sends heartbeats for. */
     private boolean isForgotten(Throwable failure) {
         StoreException error = GrpcErrors.fromGrpc(failure);
         return error.code() == ErrorCode.INSTANCE_NOT_FOUND
@@ -193,8 +196,8 @@ public final class RegisteredInstance implements AutoCloseable {
     }
 
     /**
-     * Sends no more heartbeats, and removes it; false if it was gone already, or was registered anew since, by this process or
-     * by another.
+     * Stops the heartbeats and deregisters the instance. Returns false if it was already gone, or if this or another
+     * process has since registered it again.
      */
     public CompletableFuture<Boolean> deregister() {
         return services.own().inTurn(name, () -> {
@@ -206,12 +209,12 @@ public final class RegisteredInstance implements AutoCloseable {
         });
     }
 
-    /** Sends no more heartbeats, but leaves it to the cluster to find that out. */
+    /** Stops the heartbeats without deregistering. An ephemeral instance then expires. */
     public void letGo() {
         services.own().remove(this);
     }
 
-    /** Removes it and waits for that. */
+    /** Deregisters the instance and waits for the result. */
     @Override
     public void close() {
         deregister().join();

@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * What an instance says of itself. Immutable: each method gives another one. Names are 1 to 128 characters of
- * A-Z a-z 0-9 . _ - : @; what is wrong is refused by the cluster with INVALID_ARGUMENT.
+ * The description of a service instance to register. Immutable; each method returns a new one. Names are 1 to 128
+ * characters of A-Z a-z 0-9 . _ - : @. The cluster rejects invalid values with INVALID_ARGUMENT.
  *
  * <pre>{@code
  * Registration.of("payments", "host-1", "7").address("10.0.0.7").port("http", 8080).ttl(Duration.ofSeconds(15))
@@ -45,17 +45,17 @@ public final class Registration {
         return new Registration(changed.build());
     }
 
-    /** Host name or IP address under which callers reach it. */
+    /** Sets the host name or IP address at which callers reach the instance. */
     public Registration address(String address) {
         return of(instance.toBuilder().setAddress(address));
     }
 
-    /** One more port; the first is the one meant where callers name none. */
+    /** Adds a port. The first one is the default port. */
     public Registration port(String name, int number) {
         return port(name, number, "");
     }
 
-    /** One more port with its protocol, such as {@code grpc}. */
+    /** Adds a port with its protocol, such as {@code grpc}. */
     public Registration port(String name, int number, String protocol) {
         return of(instance.toBuilder()
                 .addPorts(Port.newBuilder().setName(name).setNumber(number).setProtocol(protocol)));
@@ -73,7 +73,7 @@ public final class Registration {
         return of(instance.toBuilder().setRegion(region));
     }
 
-    /** Share of the load relative to others, 1 to 6,553,500; 100 if not set. */
+    /** Sets the load-balancing weight relative to other instances, 1 to 6,553,500. The default is 100. */
     public Registration weight(int weight) {
         return of(instance.toBuilder().setWeight(weight));
     }
@@ -90,33 +90,36 @@ public final class Registration {
         return of(instance.toBuilder().putAllMetadata(entries));
     }
 
-    /** Critical after so long without heartbeat, 1 s to 1 day. The client sends three in that time. */
+    /**
+     * Sets the time without a heartbeat after which the instance is critical, 1 s to 1 day. The client sends at least
+     * three per TTL.
+     */
     public Registration ttl(Duration ttl) {
         return of(instance.toBuilder().setTtlMs(ttl.toMillis()));
     }
 
-    /** Needs no heartbeats, and stays until it is deregistered. */
+    /** Makes the instance persistent: it needs no heartbeats, and stays until it is deregistered. */
     public Registration persistent() {
         return of(instance.toBuilder().setTtlMs(0));
     }
 
-    /** Removed after being critical for so long, 1 s to 30 days; zero for never. */
+    /** Removes the instance after it has been critical for this long, 1 s to 30 days; zero means never. */
     public Registration deregisterAfter(Duration time) {
         return of(instance.toBuilder().setDeregisterAfterMs(time.toMillis()));
     }
 
-    /** Gets no callers yet. */
+    /** Registers the instance as draining, so that it gets no traffic yet. */
     public Registration draining() {
         return of(instance.toBuilder().setDraining(true));
     }
 
-    /** A check whose health its owner reports; critical until then. */
+    /** Adds a check whose health the application reports. It is critical until the first report. */
     public Registration reportedCheck(String name) {
         return of(instance.toBuilder()
                 .addChecks(Check.newBuilder().setName(name).setReported(ReportedCheck.getDefaultInstance())));
     }
 
-    /** Members ask by HTTP now and then; only where they are allowed to. */
+    /** Adds a periodic HTTP check. The members must be configured to allow active checks. */
     public Registration httpCheck(String name, String port, String path, Duration interval) {
         return check(
                 name,
@@ -124,13 +127,13 @@ public final class Registration {
                 Check.newBuilder().setHttp(HttpCheck.newBuilder().setPort(port).setPath(path)));
     }
 
-    /** Members connect now and then; only where they are allowed to. */
+    /** Adds a periodic TCP check. The members must be configured to allow active checks. */
     public Registration tcpCheck(String name, String port, Duration interval) {
         return check(
                 name, interval, Check.newBuilder().setTcp(TcpCheck.newBuilder().setPort(port)));
     }
 
-    /** Members ask by gRPC's health protocol now and then; only where they are allowed to. */
+    /** Adds a periodic gRPC health check. The members must be configured to allow active checks. */
     public Registration grpcCheck(String name, String port, Duration interval) {
         return check(
                 name,

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What was reported last of each check of one instance, to be said again when the cluster has forgotten it. Thread-safe. */
+/**
+ * The last report of each check of one instance, kept to be resent if the instance must be registered again.
+ * Thread-safe.
+ */
 final class Reports {
     record Report(String check, Health health, String output) {}
 
@@ -17,7 +20,7 @@ final class Reports {
         last.put(report.check, report);
     }
 
-    /** Takes back one that the cluster does not accept. */
+    /** Discards a report that the cluster rejected. */
     synchronized void forget(Report report) {
         last.remove(report.check, report);
     }
@@ -30,7 +33,7 @@ final class Reports {
         return List.copyOf(last.values());
     }
 
-    /** Goes on with what was reported before this client registered the instance anew, as far as it has the checks. */
+    /** Inherits the reports of an earlier registration, for the checks that the instance still has. */
     void takeOver(Reports before, Instance now) {
         for (Report report : before.all()) {
             for (Check check : now.getChecksList()) {

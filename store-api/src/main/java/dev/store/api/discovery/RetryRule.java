@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Which failures of calls are worth another attempt, and how long to wait before it. */
+/** The retry rule of a traffic policy: which failures are retried, and with what backoff. */
 final class RetryRule {
     private static final List<String> USUALLY = List.of("unavailable", "503", "connect-failure", "reset");
     private static final String NOT_CONNECTED = "connect-failure";
@@ -33,19 +33,19 @@ final class RetryRule {
         on = new TreeSet<>(rule.getOnCount() == 0 ? USUALLY : rule.getOnList());
     }
 
-    /** How long to wait between attempts. */
+    /** The backoff between attempts. */
     static Backoff pauses(TrafficRetry rule) {
         long first = rule.getBackoffMs() == 0 ? FIRST_MS : rule.getBackoffMs();
         long longest = rule.getMaxBackoffMs() == 0 ? LONGEST_OF_FIRST * first : rule.getMaxBackoffMs();
         return new Backoff(first * 1_000_000, Math.max(first, longest) * 1_000_000);
     }
 
-    /** Whether an answer by HTTP is one that another instance may not give. */
+    /** Whether a response with this HTTP status is retried. */
     boolean fits(int status) {
         return on.contains(String.valueOf(status)) || on.contains(status / 100 + "xx");
     }
 
-    /** Whether another instance may do what this failure came of. */
+    /** Whether this exception is retried. */
     boolean fits(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             Status.Code code = code(cause);
@@ -80,7 +80,7 @@ final class RetryRule {
                 || failure instanceof HttpConnectTimeoutException;
     }
 
-    /** The JDK's HTTP client says it in words only. */
+    /** Detects a connection reset. The JDK's HTTP client reports one only in its message. */
     private static boolean isReset(Throwable failure) {
         String message = String.valueOf(failure.getMessage());
         return failure instanceof SocketException
@@ -92,7 +92,7 @@ final class RetryRule {
                                 || message.contains("EOF")));
     }
 
-    /** Statuses of gRPC for which a channel tries again. */
+    /** The gRPC status codes that a channel retries. */
     Set<String> statuses() {
         Set<String> statuses = new TreeSet<>();
         for (Status.Code code : Status.Code.values()) {

@@ -14,9 +14,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spreads the calls of this process over the instances of a service: it watches the service and its traffic policy, goes where routes
- * lead, chooses as the policy says, prefers the zone of the caller, and leaves out for a while what fails again and again.
- * Thread-safe; choosing asks nobody.
+ * A client-side load balancer for one service. It watches the service and its traffic policy, applies routes, selects
+ * instances by the policy's algorithm, prefers the caller's zone, and temporarily ejects instances that keep failing.
+ * Thread-safe. Selecting an instance makes no network call.
  */
 public final class ServiceBalancer implements AutoCloseable {
     private final BalancerOptions options;
@@ -27,7 +27,7 @@ public final class ServiceBalancer implements AutoCloseable {
     private final CompletableFuture<ServiceState> first = new CompletableFuture<>();
     private volatile @Nullable View view;
 
-    /** What calls go by. */
+    /** The current router, and the instances of each destination. */
     private record View(Steering steering, Map<Steering.Destination, BackendSet> places) {}
 
     ServiceBalancer(ServicesClient services, Calls calls, String service, BalancerOptions options) {
@@ -41,7 +41,7 @@ public final class ServiceBalancer implements AutoCloseable {
 
                     @Override
                     public void interrupted(StoreException cause) {
-                        // What is known holds.
+                        // Keep using the last known state.
                     }
                 })
                 .start();
@@ -55,7 +55,7 @@ public final class ServiceBalancer implements AutoCloseable {
             ServiceState state = destinations.state(to.service());
             if (state != null) {
                 BackendSet known = before == null ? null : before.places.get(to);
-                // A subset says by itself which version it is.
+                // A subset specifies its own version.
                 BackendSet place =
                         known != null ? known : new BackendSet(to.subset().isEmpty() ? options : options.version(""));
                 place.update(
@@ -72,12 +72,12 @@ public final class ServiceBalancer implements AutoCloseable {
         }
     }
 
-    /** Completes with the first state that is known, which may be {@linkplain ServiceState#stale() stale}. */
+    /** Completes with the first state that is loaded, which may be {@linkplain ServiceState#stale() stale}. */
     public CompletableFuture<ServiceState> ready() {
         return first.copy();
     }
 
-    /** What is known of the service; null before anything is. */
+    /** The current state of the service; null until it has been loaded. */
     public @Nullable ServiceState state() {
         return destinations.state(service);
     }
@@ -88,17 +88,17 @@ public final class ServiceBalancer implements AutoCloseable {
     }
 
     /**
-     * Chooses an instance. Waits for a moment if nothing is known of the service yet.
+     * Chooses an instance. Waits up to 5 s if the service has not been loaded yet.
      *
-     * @param key equal keys meet the same instance under {@link Balancing#CONSISTENT_HASH}; else without meaning
-     * @throws StoreException NOT_READY if nothing is known yet; INSTANCE_NOT_FOUND if no instance may be called; OVERLOADED if more
-     *     calls are under way than the traffic policy allows
+     * @param key the hash key for {@link Balancing#CONSISTENT_HASH}; ignored by other algorithms
+     * @throws StoreException NOT_READY if the service has not been loaded; INSTANCE_NOT_FOUND if no instance is
+     *     available; OVERLOADED if the traffic policy's limit on calls in flight is reached
      */
     public Pick pick(String key) {
         return pick(DescribedCall.UNKNOWN, key);
     }
 
-    /** Chooses an instance for a call as the routes of the traffic policy have it; as {@link #pick(String)} else. */
+    /** Like {@link #pick(String)}, but matches the call against the routes of the traffic policy. */
     public Pick pick(DescribedCall call) {
         return pick(call, "");
     }
@@ -125,7 +125,7 @@ public final class ServiceBalancer implements AutoCloseable {
         View known = view;
         if (known == null) {
             throw new StoreException(
-                    ErrorCode.NOT_READY, "service: " + service + " is not known yet (expected: a member that answers)");
+                    ErrorCode.NOT_READY, "service: " + service + " is not loaded yet (expected: a reachable member)");
         }
         return known;
     }
@@ -136,40 +136,44 @@ public final class ServiceBalancer implements AutoCloseable {
             throw new StoreException(
                     ErrorCode.OVERLOADED,
                     "service: " + service + " has " + limits.getMaxRequests()
-                            + " calls of this process under way (expected: fewer, by its traffic policy)");
+                            + " calls in flight from this process (expected: fewer; the circuit breaker of"
+                                    + " its traffic policy allows no more)");
         }
     }
 
-    /** @param before called last, and to be left alone if there is another one */
+    /**
+     * Chooses an instance of a destination.
+     *
+     * @param before the previous attempt, whose instance is avoided if there is another one
+     */
     private Pick pick(View known, Steering.Destination to, String key, @Nullable Pick before, Runnable whenEnded) {
         BackendSet place = known.places.get(to);
         Backend chosen = place == null ? null : place.begin(key, before == null ? null : before.backend);
         if (place == null || chosen == null) {
             throw new StoreException(
                     ErrorCode.INSTANCE_NOT_FOUND,
-                    "service: " + to + " has no instance that may be called (expected: one that is well)");
+                    "service: " + to + " has no available instance (expected: at least one healthy instance)");
         }
         return new Pick(place, chosen, whenEnded);
     }
 
     /**
-     * Chooses an instance, calls it on this thread, and notes how it did: none can be forgotten. If the service has a traffic policy
-     * that says so, it is called again when it fails.
+     * Chooses an instance, calls it on this thread, and records the outcome. A failed call is retried if the service's
+     * traffic policy says so.
      *
-     * @return what the call returns
-     * @throws Exception what the call throws, which counts as a failure of the instance; or as {@link #pick()}
+     * @return the call's result
+     * @throws Exception the call's exception, which counts as a failure of the instance; or as for {@link #pick()}
      */
     public <T> T call(ServiceCall<T> call) throws Exception {
         return call(DescribedCall.UNKNOWN, attempt -> call.to(attempt.instance()));
     }
 
     /**
-     * Makes a call on this thread as the traffic policy of the service has it: its routes choose where to, its rules how often and
-     * how long.
+     * Makes a call on this thread, with the routing, retries and timeout of the service's traffic policy.
      *
-     * @param described what routes are chosen by
-     * @return what the last attempt returns
-     * @throws Exception what the last attempt throws; or as {@link #pick()}
+     * @param described the attributes that routes match on
+     * @return the result of the last attempt
+     * @throws Exception the exception of the last attempt; or as for {@link #pick()}
      */
     public <T> T call(DescribedCall described, AttemptedCall<T> call) throws Exception {
         View known = known();
@@ -196,8 +200,8 @@ public final class ServiceBalancer implements AutoCloseable {
     }
 
     /**
-     * A chosen instance, and what became of the call. Say one of both, whatever happens: as long as neither is said, the call counts
-     * as one that the instance does not answer. {@link #call} does so by itself.
+     * The instance that was chosen for a call. Always report the outcome with {@link #succeeded} or {@link #failed}:
+     * until then, the call counts as in flight. {@link #call} reports it for you.
      */
     public final class Pick {
         private final BackendSet place;
@@ -219,12 +223,12 @@ public final class ServiceBalancer implements AutoCloseable {
             return instance;
         }
 
-        /** The call was answered. */
+        /** Reports that the call succeeded. */
         public void succeeded() {
             end(true);
         }
 
-        /** The instance did not answer, or not as it should. */
+        /** Reports that the instance did not respond, or responded with an error. */
         public void failed() {
             end(false);
         }

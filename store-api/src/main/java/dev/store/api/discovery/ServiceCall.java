@@ -1,8 +1,8 @@
 package dev.store.api.discovery;
 
-/** A call of an instance; see {@link ServiceBalancer#call}. */
+/** A call to a service instance; see {@link ServiceBalancer#call}. */
 @FunctionalInterface
 public interface ServiceCall<T> {
-    /** Calls it. What it throws says that the instance did not answer, or not as it should. */
+    /** Calls the instance. An exception counts as a failure of the instance. */
     T to(ServiceInstance instance) throws Exception;
 }

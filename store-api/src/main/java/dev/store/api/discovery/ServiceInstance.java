@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** An instance as it was at some revision. Immutable; equal to another if all that is known of it is equal. */
+/** A service instance as of some revision. Immutable. Two objects are equal if all their data is equal. */
 public final class ServiceInstance {
     private static final int DEFAULT_WEIGHT = 100;
 
@@ -32,7 +32,7 @@ public final class ServiceInstance {
         return instance().getService();
     }
 
-    /** What keeps equal ids apart, such as the host. */
+    /** The host name, or another value that distinguishes instances with the same id. */
     public String node() {
         return instance().getNode();
     }
@@ -42,7 +42,7 @@ public final class ServiceInstance {
         return instance().getId();
     }
 
-    /** Node and id, which tell it from the other instances of its service. */
+    /** {@code node/id}, which is unique within the service. */
     public String name() {
         return node() + "/" + id();
     }
@@ -80,7 +80,7 @@ public final class ServiceInstance {
         return instance().getPortsList();
     }
 
-    /** Whether it has a port of that name; any for the empty name. */
+    /** Whether the instance has a port with this name. The empty name matches any port. */
     public boolean hasPort(String name) {
         return instance().getPortsList().stream()
                 .anyMatch(port -> name.isEmpty() || port.getName().equals(name));
@@ -101,7 +101,7 @@ public final class ServiceInstance {
         return instance().getRegion();
     }
 
-    /** Share of the load relative to others, 1 to 6,553,500. */
+    /** The load-balancing weight relative to other instances, 1 to 6,553,500. */
     public int weight() {
         return instance().getWeight() == 0 ? DEFAULT_WEIGHT : instance().getWeight();
     }
@@ -114,22 +114,25 @@ public final class ServiceInstance {
         return instance().getMetadataMap();
     }
 
-    /** Whether it is to get no new callers. */
+    /** Whether the instance is draining, and should get no new traffic. */
     public boolean draining() {
         return instance().getDraining();
     }
 
-    /** How it is: as its worst check. */
+    /** The worst health of the instance's checks. */
     public Health health() {
         return Health.of(state.getStatus());
     }
 
-    /** Whether a check has not been in order since it was registered: it is not called, whatever has become of the others. */
+    /**
+     * Whether a check has been critical ever since registration. Such an instance is not called, even in a protected
+     * service.
+     */
     boolean starting() {
         return state.getChecksList().stream().anyMatch(CheckState::getNeverWell);
     }
 
-    /** Since when it is so. */
+    /** When the instance entered its current health state. */
     public Instant since() {
         return Instant.ofEpochMilli(state.getSinceMs());
     }
@@ -139,15 +142,15 @@ public final class ServiceInstance {
         return state.getModRevision();
     }
 
-    /** Its checks; that of an ephemeral instance's sign of life is called {@code heartbeat}. */
+    /** The instance's checks. The implicit check of an ephemeral instance is named {@code heartbeat}. */
     public List<CheckResult> checks() {
         return state.getChecksList().stream().map(CheckResult::of).toList();
     }
 
     /**
-     * How one check is.
+     * The current state of one check.
      *
-     * @param output what its last result said
+     * @param output the output of its last result
      */
     public record CheckResult(String name, Health health, String output, Instant since) {
         static CheckResult of(CheckState check) {

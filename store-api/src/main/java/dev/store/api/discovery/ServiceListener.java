@@ -3,23 +3,23 @@ package dev.store.api.discovery;
 import dev.store.api.error.StoreException;
 import java.util.List;
 
-/** Is told what services are and become; one call at a time, on a thread that may block. */
+/** Receives the updates of a service watch. Its methods are called one at a time, and may block. */
 public interface ServiceListener {
-    /** A service is shown for the first time, or has changed. Changes that follow quickly may come as one. */
+    /** Receives the initial state of a service, or a change. Changes in quick succession may be coalesced. */
     void onUpdate(Update update);
 
-    /** All that there was when the watch began, or began again, has been shown. */
+    /** Called when the initial state has been delivered, and again after each reconnection. */
     default void onComplete(long revision) {}
 
-    /** The connection was lost; the watch goes on by itself, and what was shown last stays. */
+    /** The connection was lost. The watch resumes automatically, and the last delivered state remains in effect. */
     default void onInterrupted(StoreException cause) {}
 
     /**
-     * One update.
+     * An update of one service.
      *
-     * @param state the service now
-     * @param changed instances that are new or have changed since the last update
-     * @param removed instances that are gone since then
+     * @param state the current state of the service
+     * @param changed instances that were added or changed since the last update
+     * @param removed instances that were removed since the last update
      */
     record Update(ServiceState state, List<ServiceInstance> changed, List<ServiceInstance> removed) {
         public Update {

@@ -5,8 +5,8 @@ import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.ResolveRequest;
 
 /**
- * Which instances of a service are wanted. Immutable: each method gives another one. Without any, those that pass or
- * warn and do not drain, from the memory of the member asked.
+ * A query for the instances of a service. By default it returns the passing and warning instances that are not
+ * draining, from a member's in-memory view. Immutable; each method returns a new one.
  */
 public final class ServiceQuery {
     private final ResolveRequest request;
@@ -27,7 +27,7 @@ public final class ServiceQuery {
         return new ServiceQuery(changed.build());
     }
 
-    /** Those with one of these healths only. */
+    /** Only instances in one of these health states. */
     public ServiceQuery health(Health... wanted) {
         ResolveRequest.Builder changed = request.toBuilder().clearStatuses();
         for (Health health : wanted) {
@@ -36,7 +36,7 @@ public final class ServiceQuery {
         return of(changed);
     }
 
-    /** Those with this tag too. */
+    /** Adds a required tag. */
     public ServiceQuery tag(String tag) {
         return of(request.toBuilder().addTags(tag));
     }
@@ -57,27 +57,27 @@ public final class ServiceQuery {
         return of(request.toBuilder().putMetadata(name, value));
     }
 
-    /** Those of this zone, if there are any that are well, else of the region, else all. */
+    /** Prefers healthy instances in this zone, then in this region, and otherwise returns all. */
     public ServiceQuery preferZone(String callerZone, String callerRegion) {
         return of(request.toBuilder().setCallerZone(callerZone).setCallerRegion(callerRegion));
     }
 
-    /** Whatever their health and version, also those that drain. */
+    /** Returns instances of any health and version, including draining ones. */
     public ServiceQuery every() {
         return of(request.toBuilder().setEvery(true));
     }
 
-    /** At most so many, 1 to 10,000. */
+    /** Limits the number of instances, 1 to 10,000. */
     public ServiceQuery limit(int limit) {
         return of(request.toBuilder().setLimit(limit));
     }
 
-    /** What the cluster knows, and not only the member asked: costs a round of messages between members. */
+    /** Makes the read linearizable, which costs a round trip between members. */
     public ServiceQuery linearizable() {
         return of(request.toBuilder().setRead(ReadOptions.getDefaultInstance()));
     }
 
-    /** What a member knows that has reached this revision. */
+    /** Makes the member wait until its view has reached this revision. */
     public ServiceQuery atLeast(long revision) {
         return of(request.toBuilder()
                 .setRead(ReadOptions.newBuilder()

@@ -3,15 +3,16 @@ package dev.store.api.discovery;
 import java.util.List;
 
 /**
- * What is known of a service.
+ * The state of a service.
  *
  * @param service its name
- * @param revision revision for which this is true
- * @param known whether the cluster knows the service; a misspelt name is not known
- * @param instances in order of node and id
- * @param isProtected whether too few are healthy, so that all are given, each with its true health
- * @param stale whether this comes from a file, since no member could be asked yet
- * @param lastChangeRevision revision of the last change of anything of the service; 0 if it is not known
+ * @param revision the revision that this state reflects
+ * @param known whether the service exists; false for a misspelled name
+ * @param instances its instances, sorted by node and id
+ * @param isProtected whether too few instances are healthy, so that all are returned with their true health (panic
+ *     mode)
+ * @param stale whether this state comes from the local cache, because no member has responded yet
+ * @param lastChangeRevision revision of the last change to the service or its instances; 0 if it does not exist
  */
 public record ServiceState(
         String service,
@@ -25,7 +26,7 @@ public record ServiceState(
         instances = List.copyOf(instances);
     }
 
-    /** The same of some of its instances. */
+    /** Returns a copy with only these instances. */
     ServiceState of(List<ServiceInstance> some) {
         return new ServiceState(service, revision, known, some, isProtected, stale, lastChangeRevision);
     }

@@ -1,8 +1,8 @@
 package dev.store.api.discovery;
 
-/** A watch of services, which goes on until it is closed. */
+/** A handle to a service watch, which runs until it is closed. */
 public interface ServiceWatch extends AutoCloseable {
-    /** Ends it; no update begins after this returned. */
+    /** Closes the watch. No listener call starts after this method returns. */
     @Override
     void close();
 }

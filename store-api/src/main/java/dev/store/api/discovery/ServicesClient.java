@@ -36,7 +36,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Services of one namespace. Thread-safe and immutable.
+ * The service discovery API of one namespace. Thread-safe and immutable.
  *
  * <pre>{@code
  * RegisteredInstance me = store.services().register(
@@ -52,7 +52,7 @@ public final class ServicesClient {
     private final Calls calls;
     private final @Nullable Path lastKnown;
 
-    /** Made by {@link dev.store.api.client.StoreClient#services()}. */
+    /** Use {@link dev.store.api.client.StoreClient#services()}. */
     @Internal
     public ServicesClient(Calls calls) {
         this(calls, null);
@@ -64,19 +64,21 @@ public final class ServicesClient {
     }
 
     /**
-     * The same client, whose watches and balancers of single services keep what they know in a folder, and start with it,
-     * marked stale, while no member can be asked.
+     * Returns a client whose single-service watches and balancers cache their state in a directory. While no member is
+     * reachable, they start from that cache, marked as stale.
      */
     public ServicesClient lastKnown(Path folder) {
         return new ServicesClient(calls, folder);
     }
 
     /**
-     * Registers an instance and, if it is ephemeral, keeps it alive until it is closed: all of a client in one stream.
-     * Should the cluster forget it in a long outage, it is registered again, as it was last. Registering an instance again
-     * replaces it: the client keeps alive what was registered last. Whoever ends the future (by canceling it, by {@code
-     * orTimeout}) has registered nothing. After a failure of unknown outcome it may be registered, as with every change: register
-     * it again, or {@linkplain #deregister deregister} it.
+     * Registers an instance and, if it is ephemeral, sends heartbeats until it is closed. All instances of a client
+     * share one heartbeat stream. If the cluster removes the instance during a long outage, the client registers it
+     * again in its latest state. Registering the same instance again replaces the earlier registration.
+     *
+     * <p>If you complete the future first, by cancelling it or with {@code orTimeout}, the registration is rolled back.
+     * After a failure with an unknown outcome, the instance may be registered: register it again, or
+     * {@linkplain #deregister deregister} it.
      */
     public CompletableFuture<RegisteredInstance> register(Registration registration) {
         RegisteredInstance registered = new RegisteredInstance(this, registration.instance());
@@ -133,7 +135,7 @@ public final class ServicesClient {
         });
     }
 
-    /** Removes an instance, whoever has registered it; false if there was none. */
+    /** Deregisters an instance, regardless of which process registered it. Returns false if it did not exist. */
     public CompletableFuture<Boolean> deregister(String service, String node, String id) {
         InstanceRef ref = ref(service, node, id);
         return own().inTurn(ref, () -> {
@@ -145,7 +147,7 @@ public final class ServicesClient {
         });
     }
 
-    /** Removes an instance; to be called in its turn. */
+    /** Deregisters an instance. Must be called through {@link OwnInstances#inTurn}. */
     CompletableFuture<Boolean> remove(InstanceRef ref) {
         return remove(ref, operation -> {});
     }
@@ -167,14 +169,14 @@ public final class ServicesClient {
                 .thenApply(DeregisterResponse::getFound);
     }
 
-    /** Keeps new callers away from an instance, or lets them in again. */
+    /** Starts or stops draining an instance. A draining instance gets no new traffic. */
     public CompletableFuture<Void> drain(String service, String node, String id, boolean draining) {
         return update(UpdateInstanceRequest.newBuilder()
                 .setRef(ref(service, node, id))
                 .setDraining(draining));
     }
 
-    /** Changes the share of the load that an instance gets, 1 to 6,553,500. */
+    /** Changes the load-balancing weight of an instance, 1 to 6,553,500. */
     public CompletableFuture<Void> weight(String service, String node, String id, int weight) {
         return update(UpdateInstanceRequest.newBuilder()
                 .setRef(ref(service, node, id))
@@ -203,7 +205,7 @@ public final class ServicesClient {
                 });
     }
 
-    /** Reports the health of a check that was registered as reported. */
+    /** Reports the health of a {@linkplain Registration#reportedCheck reported check}. */
     public CompletableFuture<Void> report(
             String service, String node, String id, String check, Health health, String output) {
         InstanceRef ref = ref(service, node, id);
@@ -227,12 +229,12 @@ public final class ServicesClient {
                 .thenApply(response -> null);
     }
 
-    /** Sets what holds for a service as a whole, in place of what was set before; the service need not have instances. */
+    /** Replaces the policy of a service. The service need not have instances. */
     public CompletableFuture<Void> setPolicy(String service, Policy policy) {
         return policy(SetPolicyRequest.newBuilder().setService(service).setPolicy(policy.proto()));
     }
 
-    /** Goes back to the defaults. */
+    /** Resets the policy of a service to the defaults. */
     public CompletableFuture<Void> clearPolicy(String service) {
         return policy(SetPolicyRequest.newBuilder().setService(service));
     }
@@ -250,7 +252,7 @@ public final class ServicesClient {
                 .thenApply(response -> null);
     }
 
-    /** Forgets a service, with its policy. SERVICE_IN_USE if it has instances. */
+    /** Deletes a service and its policy. Fails with SERVICE_IN_USE if it has instances. */
     public CompletableFuture<Void> forget(String service) {
         return calls.mutation(
                         DiscoveryGrpc.getForgetServiceMethod(),
@@ -266,7 +268,7 @@ public final class ServicesClient {
                 .thenApply(response -> null);
     }
 
-    /** The instances that fit. */
+    /** Returns the instances that match a query. */
     public CompletableFuture<ServiceState> resolve(ServiceQuery query) {
         ResolveRequest request =
                 query.request().toBuilder().setNamespace(calls.namespace()).build();
@@ -284,7 +286,7 @@ public final class ServicesClient {
         return calls.repeatable(DiscoveryGrpc.getResolveMethod(), request, ResolveResponse::getHeader);
     }
 
-    /** All pages as one answer, which says what the last of them does. */
+    /** Reads all pages and merges them into one response, whose other fields are those of the last page. */
     private CompletableFuture<ResolveResponse> pages(ResolveRequest.Builder next, @Nullable ResolveResponse before) {
         return resolve(next.build()).thenCompose(page -> {
             ResolveResponse known = before == null
@@ -316,7 +318,7 @@ public final class ServicesClient {
                 response.getLastChangeRevision());
     }
 
-    /** Names of the services of the namespace, in order. */
+    /** Lists the names of the namespace's services, sorted. */
     public CompletableFuture<List<String>> names() {
         return names("", new ArrayList<>());
     }
@@ -365,14 +367,14 @@ public final class ServicesClient {
                 .start();
     }
 
-    /** Watches which services there are, without their instances. */
+    /** Watches the list of services, without their instances. */
     public ServiceWatch watchNames(ServiceListener listener) {
         return new Following(
                         calls, WatchServicesRequest.newBuilder().setNames(true).build(), listener, null)
                 .start();
     }
 
-    /** A balancer over the instances of a service; close it after use. */
+    /** Creates a load balancer for a service. Close it after use. */
     public ServiceBalancer balancer(String service, BalancerOptions options) {
         return new ServiceBalancer(this, calls, service, options);
     }

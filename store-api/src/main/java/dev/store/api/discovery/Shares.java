@@ -7,9 +7,9 @@ import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 
 /**
- * Deals out turns in proportion to weights, evenly spread: each has its turn again after a time that is the shorter the greater
- * its weight. Whose turn is first is a matter of chance, so that many who begin at the same time do not go in step. Not
- * thread-safe.
+ * Smooth weighted round robin by earliest-deadline-first scheduling: the period of each element is inversely
+ * proportional to its weight. The initial phases are random, so that clients that start together are not synchronized.
+ * Not thread-safe.
  */
 final class Shares<T> {
     private record Turn<T>(double due, double period, T of) {}
@@ -17,9 +17,9 @@ final class Shares<T> {
     private final PriorityQueue<Turn<T>> turns = new PriorityQueue<>(Comparator.comparingDouble(Turn::due));
 
     /**
-     * Makes a round.
+     * Creates the schedule.
      *
-     * @param all at least one
+     * @param all at least one element
      */
     Shares(Collection<T> all, ToIntFunction<T> weight, RandomGenerator random) {
         for (T one : all) {

@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A call with all its attempts, as the rules of a traffic policy have it. Used by one thread. */
+/** Runs a call with the retries and timeouts of a traffic policy. Used by one thread. */
 final class SteeredCall<T> {
     private final TrafficRules rules;
     private final TrafficBreaker limits;
@@ -38,7 +38,7 @@ final class SteeredCall<T> {
     /**
      * Makes the call.
      *
-     * @param choose chooses an instance, if it can another one than the given, which was called last
+     * @param choose chooses an instance, if possible a different one from that of the given previous attempt
      */
     T make(AttemptedCall<T> call, Function<ServiceBalancer.@Nullable Pick, ServiceBalancer.Pick> choose)
             throws Exception {
@@ -72,7 +72,7 @@ final class SteeredCall<T> {
                 }
                 return answer;
             } finally {
-                // Does nothing where it has succeeded.
+                // Does nothing if success was already reported.
                 pick.failed();
             }
         } finally {
@@ -82,7 +82,7 @@ final class SteeredCall<T> {
         }
     }
 
-    /** Waits before the next attempt; false if there is to be none. */
+    /** Sleeps for the backoff delay. Returns false if the timeout or the retry budget allows no further attempt. */
     private boolean mayRepeat(int number) {
         long pause = pauses.pauseNanos(number - 1);
         if (rules.getTimeoutMs() > 0 && leftNanos() <= pause) {

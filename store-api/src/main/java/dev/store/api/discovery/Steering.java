@@ -23,9 +23,12 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Where the calls of a service go and what holds for them, by one version of its traffic policy. Immutable but for its turns. */
+/**
+ * Routes the calls of a service by one version of its traffic policy. Immutable, except for the counter that splits
+ * traffic.
+ */
 final class Steering {
-    /** Turns that follow each other by this part of a round are spread evenly, however many there are (Weyl 1916). */
+    /** Stepping by the golden ratio spreads any number of calls evenly over the weights (Weyl 1916). */
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
     private static final AtomicLong MADE = new AtomicLong();
@@ -40,9 +43,9 @@ final class Steering {
     private final AtomicLong turn = new AtomicLong(ThreadLocalRandom.current().nextLong());
 
     /**
-     * Some instances of a service.
+     * A service, or a subset of its instances.
      *
-     * @param subset that the policy names; empty for all
+     * @param subset a subset that the policy defines; empty for all instances
      */
     record Destination(String service, String subset) {
         @Override
@@ -51,7 +54,7 @@ final class Steering {
         }
     }
 
-    /** What becomes of one call. */
+    /** The destination and rules for one call. */
     record Steered(Destination destination, TrafficRules rules) {}
 
     Steering(String service, TrafficPolicy policy) {
@@ -66,7 +69,7 @@ final class Steering {
         }
     }
 
-    /** That of a service without a policy. */
+    /** The router of a service without a policy. */
     static Steering none(String service) {
         return new Steering(service, TrafficPolicy.getDefaultInstance());
     }
@@ -75,19 +78,19 @@ final class Steering {
         return policy;
     }
 
-    /** All rules that {@link #of} can give. */
+    /** All rules that {@link #of} can return. */
     Collection<TrafficRules> rules() {
         List<TrafficRules> all = new ArrayList<>(rules.values());
         all.add(rulesOfOthers);
         return all;
     }
 
-    /** Where calls go that no route leads elsewhere. */
+    /** The default destination, for calls that no route sends elsewhere. */
     Destination main() {
         return all;
     }
 
-    /** Whether it was made later than another one. */
+    /** Whether this router was created after another one. */
     boolean isNewerThan(Steering other) {
         return number > other.number;
     }
@@ -97,7 +100,7 @@ final class Steering {
         return !policy.equals(TrafficPolicy.getDefaultInstance());
     }
 
-    /** All places that calls may go to. */
+    /** All destinations that calls can be routed to. */
     Set<Destination> destinations() {
         return destinations;
     }
@@ -133,14 +136,14 @@ final class Steering {
                 .toList();
     }
 
-    /** The policy by which an instance of a destination is chosen: the service's own, as far as this one says nothing else. */
+    /** The service policy for selecting an instance of a destination, with the traffic policy's overrides applied. */
     ServicePolicy choosing(Destination destination, ServicePolicy own) {
         if (!steers()) {
             return own;
         }
         ServicePolicy.Builder choosing = own.toBuilder();
         if (!destination.subset().isEmpty()) {
-            // The subset says it all.
+            // A subset specifies its own version.
             choosing.clearDefaultVersion();
         }
         if (policy.getBalancing() != Balancing.BALANCING_UNSPECIFIED) {
@@ -150,7 +153,7 @@ final class Steering {
             TrafficEjection ejection = policy.getEjection();
             choosing.setOutliers(OutlierPolicy.newBuilder()
                     .setConsecutiveFailures(ejection.getAfterFailures())
-                    // It knows failures in a row only.
+                    // Traffic policies eject only on consecutive failures.
                     .setErrorPercent(-1)
                     .setEjectionMs(ejection.getTimeMs())
                     .setMaxEjectedPercent(ejection.getMaxPercent()));
@@ -158,7 +161,7 @@ final class Steering {
         return choosing.build();
     }
 
-    /** What makes calls meet the same instance; empty if nothing does. */
+    /** The consistent-hash key of a call; empty if it has none. */
     String key(TrafficCall call) {
         String header = policy.getHashHeader().isEmpty() ? null : call.header(policy.getHashHeader());
         return header == null ? "" : header;

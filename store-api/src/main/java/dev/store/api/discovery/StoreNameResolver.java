@@ -26,16 +26,17 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows one service for one channel. Names of hosts are looked up for each change of the service, when the channel has lost a
- * connection, and again soon if one was not found: what is behind a name changes without a word from the cluster.
+ * The gRPC name resolver that watches one service for one channel. DNS records can change without any event from the
+ * cluster. Host names are therefore resolved again on each change of the service, when the channel loses a connection,
+ * and soon after a failed lookup.
  */
 final class StoreNameResolver extends NameResolver {
     private static final Map<String, ?> BY_WEIGHT = Map.of(
             "loadBalancingConfig", List.of(Map.of(ChannelBalancer.NAME, Map.of()), Map.of("round_robin", Map.of())));
-    /** Channels ask again after each failed connection. */
+    /** Rate-limits DNS lookups, because a channel requests a refresh after each failed connection. */
     private static final Duration BETWEEN_LOOKUPS = Duration.ofSeconds(2);
 
-    /** Looks a name up. */
+    /** Resolves a host name. */
     interface Lookup {
         InetAddress[] all(String name) throws UnknownHostException;
     }
@@ -83,7 +84,7 @@ final class StoreNameResolver extends NameResolver {
 
                                 @Override
                                 public void interrupted(StoreException cause) {
-                                    // What was shown stays: it is better than nothing.
+                                    // If the service has been loaded, keep using the last result.
                                     if (!isKnown()) {
                                         args.getSynchronizationContext()
                                                 .execute(() -> told.onError(Status.UNAVAILABLE
@@ -116,7 +117,10 @@ final class StoreNameResolver extends NameResolver {
         }));
     }
 
-    /** Tells the channel; runs where it may block. One at a time, so that what is newest is told last. */
+    /**
+     * Publishes the current state to the channel. May block. Runs are serialized, so that the newest state is published
+     * last.
+     */
     private void show() {
         synchronized (showing) {
             showNow();
@@ -168,18 +172,18 @@ final class StoreNameResolver extends NameResolver {
         return new InstanceSelection(
                 policy,
                 state.isProtected(),
-                // A subset says by itself which version it is.
+                // A subset specifies its own version.
                 to.subset().isEmpty() ? wanted.getVersion() : "",
                 wanted.getCallerZone(),
                 wanted.getCallerRegion());
     }
 
-    /** Where instances are. */
+    /** Collects the resolved addresses of instances. */
     private final class Places {
         private final Map<String, EquivalentAddressGroup> found = new LinkedHashMap<>();
         private final Set<String> unresolved = new TreeSet<>();
 
-        /** Looks instances up, and gives the names of those that are found. */
+        /** Resolves the addresses of instances, and returns the names of those that were resolved. */
         Set<String> add(List<ServiceInstance> instances) {
             Set<String> names = new HashSet<>();
             for (ServiceInstance instance : instances) {
@@ -206,9 +210,9 @@ final class StoreNameResolver extends NameResolver {
         }
 
         String nobody(String of, ServiceState state) {
-            String what = state.known() ? "no instance that may be called" : "no such service";
+            String what = state.known() ? "no available instance" : "no such service";
             return "service: " + of + ": "
-                    + (unresolved.isEmpty() ? what : "names that cannot be looked up: " + unresolved) + " at revision "
+                    + (unresolved.isEmpty() ? what : "cannot resolve the host names " + unresolved) + " at revision "
                     + state.revision();
         }
     }
@@ -231,7 +235,7 @@ final class StoreNameResolver extends NameResolver {
                 .build();
     }
 
-    /** Made once for each policy. */
+    /** The config selector of a policy, created once per policy. */
     private synchronized ChannelRules rules(Steering steering) {
         ChannelRules made = rules;
         if (made == null || ruled != steering) {

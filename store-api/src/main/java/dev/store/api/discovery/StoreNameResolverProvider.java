@@ -10,34 +10,34 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes {@code store:///payments} work in any channel of grpc-java: the channel follows the instances of the service and
- * spreads its calls over them, in proportion to their weights.
+ * Makes targets such as {@code store:///payments} work in any grpc-java channel. The channel watches the instances of
+ * the service, and balances its calls over them by weight.
  *
  * <pre>{@code
  * NameResolverRegistry.getDefaultRegistry().register(new StoreNameResolverProvider(store));
  * ManagedChannel channel = Grpc.newChannelBuilder("store:///payments", InsecureChannelCredentials.create()).build();
  * }</pre>
  *
- * <p>{@code store:///payments?port=grpc&zone=eu-1a&region=eu-1&version=2} chooses a port by name, prefers a zone and a
- * region, and keeps to a version. {@code store://NAMESPACE/payments} names a namespace. With {@code balancing=channel} the
- * channel's own service config (time limits, retries) and {@code defaultLoadBalancingPolicy} hold; without it they do not.
+ * <p>{@code store:///payments?port=grpc&zone=eu-1a&region=eu-1&version=2} selects a port by name, prefers a zone and a
+ * region, and calls only one version. {@code store://NAMESPACE/payments} names a namespace. The channel's own service
+ * config (timeouts, retries) and {@code defaultLoadBalancingPolicy} apply only with {@code balancing=channel}.
  *
- * <p>Found by itself where {@code STORE_ENDPOINTS} is set and a client is not given. It then connects as
- * {@link dev.store.api.client.StoreClientBuilder#environment} says.
+ * <p>If {@code STORE_ENDPOINTS} is set, gRPC discovers this provider automatically. It then connects as described in
+ * {@link dev.store.api.client.StoreClientBuilder#environment}.
  */
 public final class StoreNameResolverProvider extends NameResolverProvider {
     private static final String SCHEME = "store";
-    /** Below that of DNS, which stays the default for names without a scheme. */
+    /** Lower than that of DNS, which stays the default for names without a scheme. */
     private static final int PRIORITY = 3;
 
     private final @Nullable StoreClient given;
 
-    /** Resolves by the members that {@code STORE_ENDPOINTS} names; for the service loader. */
+    /** Creates a provider that connects to the members in {@code STORE_ENDPOINTS}. Used by the service loader. */
     public StoreNameResolverProvider() {
         this.given = null;
     }
 
-    /** Resolves by a client, which must stay open as long as the channels. */
+    /** Creates a provider that uses this client, which must stay open as long as the channels. */
     public StoreNameResolverProvider(StoreClient client) {
         this.given = client;
     }

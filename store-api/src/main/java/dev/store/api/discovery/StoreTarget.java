@@ -6,11 +6,11 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code store://NAMESPACE/service?port=…&zone=…&region=…&version=…&balancing=…} means.
+ * A parsed gRPC target, {@code store://NAMESPACE/service?port=…&zone=…&region=…&version=…&balancing=…}.
  *
- * @param namespace empty for that of the client
+ * @param namespace empty for the client's namespace
  * @param port name of a port; empty for the first
- * @param balancingOfChannel whether the channel's own service config and balancing hold
+ * @param balancingOfChannel whether the channel's own service config and load balancer apply
  */
 record StoreTarget(String namespace, String service, String port, ServiceQuery query, boolean balancingOfChannel) {
     static StoreTarget parse(URI target) {

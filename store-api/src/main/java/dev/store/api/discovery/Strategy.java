@@ -3,26 +3,26 @@ package dev.store.api.discovery;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Chooses one of several instances. Guarded by the balancer. */
+/** A load-balancing algorithm, which chooses one of several instances. Guarded by the balancer. */
 abstract class Strategy {
     /**
-     * Says which there are from now on.
+     * Replaces the candidates.
      *
-     * @param candidates in order of name; it is not chosen from while there are none
+     * @param candidates sorted by name; {@link #choose} is not called while the list is empty
      */
     abstract void chooseFrom(List<Backend> candidates);
 
     /**
-     * Chooses.
+     * Chooses an instance.
      *
-     * @param key key of the call; empty if it has none
+     * @param key the hash key of the call; empty if it has none
      */
     abstract Backend choose(String key, long nowNanos);
 
-    /** Hears of the begin of a call. */
+    /** Called when a call starts. */
     void began(Backend backend) {}
 
-    /** Hears of the end of a call, perhaps at one that is no candidate any more. */
+    /** Called when a call finishes. The instance may no longer be a candidate. */
     void ended(Backend backend) {}
 
     static Strategy of(Balancing balancing, RandomGenerator random) {
@@ -95,7 +95,9 @@ abstract class Strategy {
         }
     }
 
-    /** The better of two by chance (Mitzenmacher 2001): nearly as good as the best of all, without herds. */
+    /**
+     * Power of two choices (Mitzenmacher 2001): nearly as good as choosing the best instance, without herd behaviour.
+     */
     private static final class OfTwo extends Strategy {
         private final RandomGenerator random;
         private final boolean byLatency;
@@ -134,7 +136,10 @@ abstract class Strategy {
             return (backend.underWay() + 1.0) / backend.instance().weight();
         }
 
-        /** One that has not answered lately is tried by one call; until it answers it counts as no faster than the other. */
+        /**
+         * An instance without a recent latency sample gets one probe call. Until it responds, it counts as no faster
+         * than the other.
+         */
         private static double latency(Backend backend, Backend other, long nowNanos) {
             double latency = backend.latency(nowNanos);
             return 1 + (backend.owesAnswer(nowNanos) ? Math.max(latency, other.latency(nowNanos)) : latency);

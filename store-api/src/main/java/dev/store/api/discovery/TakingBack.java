@@ -8,22 +8,23 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Undoes a registration that nobody waits for any more.
+ * Rolls back a registration whose caller has abandoned it.
  *
- * <p>One whose outcome is unknown may still be on its way, at a slow member, and come after the removal. The members refuse it
- * once they have answered an operation that acknowledges its number (RIFL, SOSP 2015), which none does while an older one is under
- * way. So the instance is removed until that has happened, and once more, as it may have come just before.
+ * <p>A registration with an unknown outcome may still be in flight at a slow member, and arrive after the
+ * deregistration. The members reject it once they have applied an operation that acknowledges its sequence number
+ * (RIFL, SOSP 2015). No operation does that while an older one is in flight. The instance is therefore deregistered
+ * repeatedly until that has happened, and then once more, because the registration may have arrived just before.
  */
 final class TakingBack {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final ServicesClient services;
     private final RegisteredInstance instance;
-    /** Number of the registration; 0 if it has none. */
+    /** The sequence number of the registration; 0 if it has none. */
     private volatile long sequence;
-    /** Whether the registration can take no effect any more. */
+    /** Whether the registration can no longer take effect. */
     private volatile boolean settled;
-    /** Whether the removal under way tells the members to refuse the registration. */
+    /** Whether the deregistration in flight acknowledges the registration's sequence number. */
     private volatile boolean settling;
 
     TakingBack(ServicesClient services, RegisteredInstance instance) {
@@ -35,7 +36,11 @@ final class TakingBack {
         sequence = operation.getSequence();
     }
 
-    /** @param failure how the registration ended; null if it was answered */
+    /**
+     * Starts the rollback if the registration may have taken effect.
+     *
+     * @param failure the registration's error; null if it succeeded
+     */
     void after(@Nullable Throwable failure) {
         if (failure == null || isUnknown(failure)) {
             settled = failure == null || sequence == 0;
@@ -54,12 +59,15 @@ final class TakingBack {
         });
     }
 
-    /** Completes with whether nothing is left to do; to be called in the turn of the instance. */
+    /**
+     * Deregisters once, and completes with whether the rollback is finished. Must be called through
+     * {@link OwnInstances#inTurn}.
+     */
     private CompletableFuture<Boolean> remove() {
         OwnInstances own = services.own();
         own.remove(instance);
         if (!own.isUnwanted(instance) || own.find(instance.name()) != null) {
-            return CompletableFuture.completedFuture(true); // Its name is that of another registration of this client.
+            return CompletableFuture.completedFuture(true); // This client has registered the same name again.
         }
         boolean last = settled;
         return services.remove(instance.ref(), operation -> settling = operation.getAcknowledgedBelow() > sequence)
@@ -73,7 +81,7 @@ final class TakingBack {
         return isUnknown(failure) || GrpcErrors.fromGrpc(failure).code().retryable();
     }
 
-    /** Whether a call that failed may have taken effect all the same. */
+    /** Whether a failed call may nevertheless have taken effect. */
     private static boolean isUnknown(Throwable failure) {
         return GrpcErrors.fromGrpc(failure).code().outcome() == ErrorCode.Outcome.UNKNOWN;
     }

@@ -5,9 +5,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Calls about one thing, one at a time and in the order of asking: none undoes what was asked for after it. Thread-safe. */
+/**
+ * Runs asynchronous calls with the same key one at a time, in FIFO order, so that none overwrites a later one.
+ * Thread-safe.
+ */
 final class Turns<K> {
-    /** The end of the last call about each thing that has one under way. */
+    /** The completion of the last call for each key that has one in flight. */
     private final Map<K, CompletableFuture<Void>> last = new HashMap<>();
 
     <T> CompletableFuture<T> take(K thing, Supplier<CompletableFuture<T>> call) {
@@ -18,7 +21,8 @@ final class Turns<K> {
         }
         CompletableFuture<T> result = (before == null ? CompletableFuture.<Void>completedFuture(null) : before)
                 .thenCompose(ended -> call.get());
-        // The turn ends with the call, also if the caller cancels what is returned: nothing runs that hangs on that.
+        // Return a copy: if the caller cancelled this future, the callback that starts the next call would not wait for
+        // this one.
         var unused = result.whenComplete((done, failure) -> {
             synchronized (this) {
                 last.remove(thing, mine);

@@ -6,10 +6,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where something listens.
+ * A network address with a host and a port.
  *
  * @param host a name, an IPv4 address, or an IPv6 address without brackets; in lower case
- * @param port 0 to 65535; what 0 means is up to the reader
+ * @param port 0 to 65535; the caller defines what 0 means
  */
 @Internal
 public record HostPort(String host, int port) {
@@ -20,11 +20,11 @@ public record HostPort(String host, int port) {
     private static final Pattern DIGITS = Pattern.compile("[0-9]{1,5}");
 
     /**
-     * Reads {@code host:port} or {@code [IPv6]:port}, also as people copy it: in quotes, behind {@code http://}, with a slash
-     * at the end, in capitals.
+     * Parses {@code host:port} or {@code [IPv6]:port}. It tolerates quotes, an {@code http://} prefix, a trailing slash
+     * and upper case.
      *
-     * @param defaultPort where none is named; null if one must be
-     * @throws IllegalArgumentException whose message says what was expected
+     * @param defaultPort the port if the text has none; null if a port is required
+     * @throws IllegalArgumentException with the expected form as its message
      */
     public static HostPort parse(String text, @Nullable Integer defaultPort) {
         String address = plain(text);
@@ -54,7 +54,7 @@ public record HostPort(String host, int port) {
         if (address.length() > MAX_CHARACTERS) {
             throw new IllegalArgumentException("at most " + MAX_CHARACTERS + " characters");
         }
-        // Files of variables for containers keep the quotes that a shell would take off.
+        // Environment files for containers keep the quotes that a shell would remove.
         if (address.length() > 1
                 && "\"'".indexOf(address.charAt(0)) >= 0
                 && address.charAt(0) == address.charAt(address.length() - 1)) {
@@ -66,7 +66,7 @@ public record HostPort(String host, int port) {
             if (!name.equals("http") && !name.equals("grpc")) {
                 throw new IllegalArgumentException(
                         name.equals("https") || name.equals("grpcs")
-                                ? "a plain host:port; TLS is not supported yet"
+                                ? "a plain host:port; TLS is configured separately, not by a URL scheme"
                                 : "host:port without " + name + "://");
             }
             address = address.substring(scheme + 3);

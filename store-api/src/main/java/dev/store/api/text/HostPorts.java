@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Lists of {@link HostPort}, with commas between them; blanks, line ends and semicolons do as well. */
+/** Parses lists of {@link HostPort}, separated by commas, semicolons or whitespace. */
 @Internal
 public final class HostPorts {
-    /** More would be a mistake: a group has a handful of members. */
+    /** Maximum number of addresses. A longer list is a mistake, because a cluster has only a few members. */
     public static final int MOST = 100;
 
     private static final int MAX_CHARACTERS = 10_000;
@@ -16,10 +16,10 @@ public final class HostPorts {
     private HostPorts() {}
 
     /**
-     * Reads a list; each address once.
+     * Parses a list, and removes duplicates.
      *
-     * @param defaultPort where none is named; null if one must be
-     * @throws IllegalArgumentException that names what is wrong and what was expected
+     * @param defaultPort the port of an address that has none; null if a port is required
+     * @throws IllegalArgumentException with the invalid value and the expected form
      */
     public static List<HostPort> parse(String text, @Nullable Integer defaultPort) {
         List<HostPort> addresses = new ArrayList<>();

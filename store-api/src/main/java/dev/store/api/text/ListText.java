@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Lists in one text: items with commas between. Blanks around an item, and places without one, mean nothing. */
+/** Splits comma-separated lists. Whitespace around items and empty items are ignored. */
 @Internal
 public final class ListText {
     private static final Pattern COMMA = Pattern.compile(",");
@@ -13,12 +13,12 @@ public final class ListText {
 
     private ListText() {}
 
-    /** The items of a list of texts, which may hold blanks. */
+    /** Splits at commas only, so items may contain spaces. */
     public static List<String> texts(String list) {
         return items(COMMA, list);
     }
 
-    /** The items of a list of what holds no blanks, such as addresses; blanks, line ends and semicolons part these as well. */
+    /** Splits at commas, semicolons and whitespace, for items such as addresses. */
     public static List<String> words(String list) {
         return items(BETWEEN_WORDS, list);
     }

@@ -8,18 +8,18 @@ import java.util.Deque;
 import java.util.regex.Matcher;
 
 /**
- * Expressions of RE2, which take linear time. Repetitions of repetitions stand for as many copies, so a few characters could ask
- * for all memory: their size is estimated before they are read.
+ * Compiles RE2 regular expressions, which match in linear time. Nested repetitions multiply the compiled size, so a
+ * short expression could exhaust the memory. The size is therefore estimated before compilation.
  */
 @Internal
 public final class RegexText {
-    /** Copies of the parts of an expression, repetitions counted. */
+    /** Maximum number of elements in an expression after its repetitions are expanded. */
     private static final long MOST_PARTS = 20_000;
 
     private static final java.util.regex.Pattern REPETITION =
             java.util.regex.Pattern.compile("\\{([0-9]{1,9})(?:,([0-9]{0,9}))?}");
 
-    /** Sizes of a group that is open: all of it, and its last part, which a repetition would copy. */
+    /** The size of an open group, and of its last element, which a repetition would copy. */
     private static final class Group {
         long all;
         long last;
@@ -38,18 +38,18 @@ public final class RegexText {
     private RegexText() {}
 
     /**
-     * Reads an expression.
+     * Compiles an expression.
      *
-     * @throws PatternSyntaxException if it is none, or would be too large
+     * @throws PatternSyntaxException if it is invalid or too large
      */
     public static Pattern compile(String regex) {
         return compile(regex, 0);
     }
 
     /**
-     * The same with flags of {@link Pattern}.
+     * Compiles an expression with flags of {@link Pattern}.
      *
-     * @throws PatternSyntaxException if it is none, or would be too large
+     * @throws PatternSyntaxException if it is invalid or too large
      */
     public static Pattern compile(String regex, int flags) {
         if (size(regex) > MOST_PARTS) {
@@ -100,13 +100,13 @@ public final class RegexText {
         return group.all;
     }
 
-    /** Place of the bracket that closes a class of characters. */
+    /** The index of the bracket that closes a character class. */
     private static int endOfClass(String regex, int start) {
         int i = start + 1;
         if (i < regex.length() && regex.charAt(i) == '^') {
             i++;
         }
-        // One that stands first is a character like others.
+        // A bracket in the first position is a literal.
         for (i++; i < regex.length() && regex.charAt(i) != ']'; i++) {
             if (regex.charAt(i) == '\\') {
                 i++;

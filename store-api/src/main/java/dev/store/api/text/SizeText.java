@@ -9,12 +9,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbers of bytes: {@code 4096}, {@code 64MiB}, {@code 1.5 GiB}, {@code 64_000_000}. {@code Ki}, {@code Mi} and {@code Gi}
- * are powers of 1024, {@code k}, {@code M} and {@code G} of 1000, as Kubernetes and the standards have it.
+ * Parses byte sizes: {@code 4096}, {@code 64MiB}, {@code 1.5 GiB}, {@code 64_000_000}. As in Kubernetes, {@code Ki},
+ * {@code Mi} and {@code Gi} are powers of 1024, and {@code k}, {@code M} and {@code G} are powers of 1000.
  */
 @Internal
 public final class SizeText {
-    /** What messages tell people to write. */
+    /** The expected form, for error messages. */
     public static final String EXPECTED = "a size such as 64MiB, 512KiB or 4096";
 
     private static final Map<String, Long> UNITS = Map.of(
@@ -33,7 +33,7 @@ public final class SizeText {
 
     private SizeText() {}
 
-    /** Reads a size; null if it is none, or no whole number of bytes. */
+    /** Parses a size. Returns null if it is invalid or not a whole number of bytes. */
     public static @Nullable Long parse(String text) {
         String typed = text.strip().toLowerCase(Locale.ROOT);
         Matcher parts = QUANTITY.matcher(typed.length() > 100 ? "" : typed);

@@ -11,12 +11,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lengths of time: {@code 250ms}, {@code 90s}, {@code 1h30m}, {@code 0.5 s}, {@code 5min}, {@code 2 weeks}, or ISO 8601
- * ({@code PT5S}).
+ * Parses durations: {@code 250ms}, {@code 90s}, {@code 1h30m}, {@code 0.5 s}, {@code 5min}, {@code 2 weeks}, or ISO
+ * 8601 ({@code PT5S}).
  */
 @Internal
 public final class TimeText {
-    /** What messages tell people to write. */
+    /** The expected form, for error messages. */
     public static final String EXPECTED = "a duration such as 250ms, 5s, 10m, 24h or 7d";
 
     private static final int MAX_CHARACTERS = 100;
@@ -25,7 +25,7 @@ public final class TimeText {
     private static final long HOUR = 60 * MINUTE;
     private static final long DAY = 24 * HOUR;
 
-    /** Milliseconds of each unit, by its short name; long names begin with one of them. */
+    /** Milliseconds per unit, by the unit's name in the singular. */
     private static final Map<String, Long> UNITS = Map.ofEntries(
             Map.entry("ms", 1L),
             Map.entry("msec", 1L),
@@ -51,7 +51,7 @@ public final class TimeText {
 
     private TimeText() {}
 
-    /** Reads a time with a unit; null if it is none. A lone 0 needs no unit. */
+    /** Parses a duration with a unit; 0 needs none. Returns null if it is invalid. */
     public static @Nullable Duration parse(String text) {
         String typed = text.strip().toLowerCase(Locale.ROOT);
         if (typed.isEmpty() || typed.length() > MAX_CHARACTERS) {
@@ -63,7 +63,7 @@ public final class TimeText {
         return typed.charAt(0) == 'p' ? iso(typed) : parts(typed);
     }
 
-    /** As {@link #parse}, where a number without a unit counts seconds. */
+    /** Like {@link #parse}, but a number without a unit means seconds. */
     public static @Nullable Duration parseSeconds(String text) {
         return BARE.matcher(text.strip()).matches() ? parse(text.strip().concat("s")) : parse(text);
     }
@@ -84,7 +84,7 @@ public final class TimeText {
         long larger = Long.MAX_VALUE;
         while (at < typed.length()) {
             Long unit = part.region(at, typed.length()).lookingAt() ? unit(part.group(2)) : null;
-            // "30m1h" is more likely a slip than an hour and a half.
+            // Units must be in descending order: "30m1h" is probably a typo.
             if (unit == null || unit >= larger) {
                 return null;
             }

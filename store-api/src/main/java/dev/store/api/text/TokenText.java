@@ -2,7 +2,7 @@ package dev.store.api.text;
 
 import dev.store.api.Internal;
 
-/** What a token looks like: text that fits into a header. */
+/** Validates that a token can be sent in an HTTP header. */
 @Internal
 public final class TokenText {
     /** Room for a JWT with many claims; members accept 64 KiB of headers in all. */
@@ -11,9 +11,9 @@ public final class TokenText {
     private TokenText() {}
 
     /**
-     * The token itself.
+     * Returns the token if it is valid.
      *
-     * @param from where it comes from; the token is not shown
+     * @param from the token's source for the error message, which never includes the token
      */
     public static String checked(String token, String from) {
         boolean valid = !token.isEmpty() && token.length() <= MOST_CHARACTERS;

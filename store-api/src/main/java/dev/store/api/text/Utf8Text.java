@@ -8,7 +8,7 @@ import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 
-/** Files as people save them, as text. */
+/** Decodes text files strictly as UTF-8. */
 @Internal
 public final class Utf8Text {
     private static final String MARK = "\uFEFF";
@@ -16,9 +16,9 @@ public final class Utf8Text {
     private Utf8Text() {}
 
     /**
-     * The text, without the byte-order mark that some editors begin files with.
+     * Returns the text, without a leading byte-order mark.
      *
-     * @throws IllegalArgumentException that names the place of the first byte that is not UTF-8, or of a NUL
+     * @throws IllegalArgumentException with the line of the first invalid byte or NUL
      */
     public static String of(ByteString bytes) {
         ByteBuffer from = bytes.asReadOnlyByteBuffer();

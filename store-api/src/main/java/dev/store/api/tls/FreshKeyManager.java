@@ -11,8 +11,9 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proves who this is by what the files hold when a connection is made. A handshake asks in turn for a name, and for the
- * certificate and the key of that name, so each version of the files has a name of its own.
+ * A key manager that reloads the client certificate and key for each new connection if their files have changed. A
+ * handshake first asks for an alias, and then for its certificate and key. Each version of the files therefore has its
+ * own alias.
  */
 final class FreshKeyManager extends X509ExtendedKeyManager {
     private static final int VERSIONS_KEPT = 4;
@@ -40,7 +41,7 @@ final class FreshKeyManager extends X509ExtendedKeyManager {
         return name;
     }
 
-    /** Whatever authorities the other side asks for: its refusal says more than a missing certificate. */
+    /** Ignores the CAs that the server accepts: a rejected certificate gives a clearer error than a missing one. */
     @Override
     public String chooseClientAlias(String[] types, Principal @Nullable [] issuers, @Nullable Socket socket) {
         return newestName();

@@ -13,7 +13,10 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Trusts the authorities that a file names when a connection is made. The JVM's own rules check chains and names. */
+/**
+ * A trust manager that reloads the CA file for each new connection if it has changed. The JVM verifies chains and host
+ * names.
+ */
 final class FreshTrustManager extends X509ExtendedTrustManager {
     private final Reread<X509ExtendedTrustManager> files;
 

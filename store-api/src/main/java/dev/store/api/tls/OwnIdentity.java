@@ -7,12 +7,16 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A certificate with those that vouch for it, and its key.
+ * A client's certificate chain and private key.
  *
- * @param chain the own certificate first
+ * @param chain the chain, starting with the client's own certificate
  */
 record OwnIdentity(List<X509Certificate> chain, PrivateKey key) {
-    /** @throws IllegalArgumentException if they cannot be read or do not belong together */
+    /**
+     * Reads both files.
+     *
+     * @throws IllegalArgumentException if they cannot be read, or the key does not match the certificate
+     */
     static OwnIdentity read(Path certificate, Path key) {
         PemFile certificates = PemFile.read(certificate);
         List<X509Certificate> chain = certificates.certificates();
@@ -21,7 +25,7 @@ record OwnIdentity(List<X509Certificate> chain, PrivateKey key) {
         return new OwnIdentity(List.copyOf(chain), key(keys, chain.get(0)));
     }
 
-    /** The key in a file, if it is that of the certificate. */
+    /** Reads the key in a file, which must match the certificate. */
     static PrivateKey key(Path file, X509Certificate certificate) {
         return key(PemFile.read(file), certificate);
     }
@@ -32,7 +36,7 @@ record OwnIdentity(List<X509Certificate> chain, PrivateKey key) {
                 "the certificate of " + certificate.getSubjectX500Principal().getName());
     }
 
-    /** Says what is wrong with the time of the certificate, which a member would only refuse. */
+    /** Checks the certificate's validity period, because a member would reject it without a useful explanation. */
     OwnIdentity checkTime(Path certificate) {
         X509Certificate own = chain.get(0);
         Instant now = Instant.now();
@@ -49,7 +53,7 @@ record OwnIdentity(List<X509Certificate> chain, PrivateKey key) {
         return this;
     }
 
-    /** Without the key. */
+    /** Omits the key. */
     @Override
     public String toString() {
         return chain.get(0).getSubjectX500Principal().getName();

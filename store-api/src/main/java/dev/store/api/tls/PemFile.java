@@ -38,7 +38,11 @@ public final class PemFile {
         this.errors = errors;
     }
 
-    /** @throws IllegalArgumentException if the file cannot be read or parsed */
+    /**
+     * Reads and parses a file.
+     *
+     * @throws IllegalArgumentException if the file cannot be read or parsed
+     */
     static PemFile read(Path file) {
         byte[] content;
         try {
@@ -59,7 +63,7 @@ public final class PemFile {
     /**
      * Splits the content of a file into its blocks.
      *
-     * @param errors makes the exceptions of this object from what is wrong and what was expected
+     * @param errors creates this object's exceptions from a problem and the expected value
      */
     public static PemFile parse(byte[] content, BiFunction<String, String, ? extends RuntimeException> errors) {
         PemFile file = new PemFile(errors);
@@ -133,7 +137,7 @@ public final class PemFile {
 
     private String hint() {
         if (blocks.isEmpty()) {
-            return ": it is no PEM file";
+            return ": it is not a PEM file";
         }
         String label = blocks.get(0).label;
         if (label.endsWith("PRIVATE KEY")) {

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * What was read from files, and is read again when one of them has changed. As long as they cannot be read, or do not belong
- * together because they are being replaced, the last that could is used. Thread-safe.
+ * A value that is loaded from files, and reloaded when one of them changes. While the files are unreadable or
+ * inconsistent, as during a rotation, the last valid value is used. Thread-safe.
  *
- * @param <T> what they mean
+ * @param <T> the type of the value
  */
 final class Reread<T> {
     private final List<Path> files;
@@ -24,7 +24,7 @@ final class Reread<T> {
     private List<Object> stamps;
     private T value;
 
-    /** Reads the files; throws what the reader throws. */
+    /** Loads the value, and propagates the reader's exceptions. */
     Reread(List<Path> files, Supplier<T> reader) {
         this.files = files;
         this.reader = reader;
@@ -44,7 +44,7 @@ final class Reread<T> {
                 value = reader.get();
                 stamps = present;
             } catch (IllegalArgumentException e) {
-                // Looked at again the next time.
+                // Try again on the next call.
                 return value;
             }
         }

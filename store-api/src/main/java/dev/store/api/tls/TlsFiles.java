@@ -12,8 +12,8 @@ import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client uses for TLS: the authorities that it trusts, and the certificate and key that it proves itself with. Files
- * that were replaced count from the next connection on. Thread-safe.
+ * A client's TLS material: its trusted CAs, and its certificate and key. Replaced files take effect for new
+ * connections. Thread-safe.
  */
 @Internal
 public final class TlsFiles {
@@ -28,12 +28,12 @@ public final class TlsFiles {
     }
 
     /**
-     * Reads the files, all of them in PEM form.
+     * Reads the PEM files.
      *
-     * @param authorities certificates to trust; null for those that the JVM trusts
-     * @param certificate the client's own, with those between it and its authority; null for none
+     * @param authorities the CA certificates to trust; null for the JVM's default trust store
+     * @param certificate the client certificate, followed by any intermediate certificates; null for none
      * @param key the key of the certificate; null if it is in the same file
-     * @throws IllegalArgumentException if one cannot be read, has expired or does not fit, with what was expected
+     * @throws IllegalArgumentException if a file cannot be read, the certificate has expired, or the key does not match
      */
     public static TlsFiles read(@Nullable Path authorities, @Nullable Path certificate, @Nullable Path key) {
         TrustManager[] trust = authorities == null ? null : new TrustManager[] {new FreshTrustManager(authorities)};
@@ -50,22 +50,22 @@ public final class TlsFiles {
         return new TlsFiles(trust, own);
     }
 
-    /** Who checks the certificates of members; null for the JVM's own. */
+    /** The trust managers that verify the members' certificates; null for the JVM's default. */
     public TrustManager @Nullable [] trustManagers() {
         return trust == null ? null : trust.clone();
     }
 
-    /** Who proves the client's identity; null for nobody. */
+    /** The key managers that present the client certificate; null if there is none. */
     public KeyManager @Nullable [] keyManagers() {
         return keys == null ? null : keys.clone();
     }
 
-    /** The client's own certificate, as it is in the file now. */
+    /** The client certificate that is currently in the file. */
     public Optional<X509Certificate> certificate() {
         return own == null ? Optional.empty() : Optional.of(own.get().chain().get(0));
     }
 
-    /** For sockets of the JDK, which check the names of members only if their parameters say so. */
+    /** An SSL context for JDK sockets. Those verify host names only if their parameters enable it. */
     public SSLContext context() {
         try {
             SSLContext context = SSLContext.getInstance("TLS");

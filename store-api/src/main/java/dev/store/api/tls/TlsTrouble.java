@@ -7,17 +7,17 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a handshake that failed means, in words that help: those of the JDK and of Netty do not. */
+/** Translates TLS handshake failures of the JDK and Netty into actionable messages. */
 @Internal
 public final class TlsTrouble {
     private static final int DEEPEST = 8;
 
-    /** Name of a detail that errors have which are about TLS. */
+    /** The name of the error detail that marks TLS errors. */
     public static final String DETAIL = "tls";
 
     private TlsTrouble() {}
 
-    /** A member that takes no calls without TLS was called without. */
+    /** The error for a plaintext call to a member that requires TLS. */
     public static StoreException plainRefused(String endpoint) {
         return new StoreException(
                 ErrorCode.PERMISSION_DENIED,
@@ -26,7 +26,7 @@ public final class TlsTrouble {
                 null);
     }
 
-    /** What to do about a failure to connect; null if it has nothing to do with TLS. */
+    /** Explains a connection failure. Returns null if it is not related to TLS. */
     public static @Nullable String explain(@Nullable Throwable failure) {
         Throwable cause = failure;
         for (int depth = 0; cause != null && depth < DEEPEST; depth++) {
@@ -41,13 +41,13 @@ public final class TlsTrouble {
 
     private static @Nullable String explain(String said) {
         if (said.contains("unable to find valid certification path") || said.contains("path does not chain")) {
-            return "its certificate is signed by nobody who is trusted here (expected: the CA file of the cluster)";
+            return "its certificate is not signed by a trusted CA (expected: the CA file of the cluster)";
         }
         if (said.contains("no subject alternative")
                 || said.contains("no name matching")
                 || said.contains("hostname ")) {
-            return "its certificate is for other names (expected: the name in the endpoint, or a server name that the"
-                    + " certificate has)";
+            return "its certificate does not match the host name (expected: an endpoint or a server name that"
+                    + " is in the certificate)";
         }
         if (said.contains("notafter") || said.contains("validity check failed")) {
             return "its certificate has expired, or the clock of this machine is wrong";
@@ -56,7 +56,7 @@ public final class TlsTrouble {
             return "it does not speak TLS (expected: a client without TLS settings)";
         }
         if (said.contains("certificate_required") || said.contains("bad_certificate")) {
-            return "it wants a certificate of the client that it trusts";
+            return "it requires a trusted client certificate";
         }
         if (said.contains("unknown_ca")
                 || said.contains("certificate_unknown")

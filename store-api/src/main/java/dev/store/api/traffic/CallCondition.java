@@ -11,14 +11,14 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What must hold of a call, all of it, for a match of a route. */
+/** The compiled conditions of one match of a route. A call must satisfy all of them. */
 final class CallCondition {
     /**
-     * One thing that must hold.
+     * One condition.
      *
-     * @param of what is looked at, such as {@code path}
-     * @param expected what it must be, such as {@code begins with "/v2"}
-     * @param value how it is in a call; null if it is not there
+     * @param of the attribute that is tested, such as {@code path}
+     * @param expected a description of the test, such as {@code begins with "/v2"}
+     * @param value extracts the attribute from a call; returns null if it is absent
      */
     private record Part(
             String of, String expected, Function<SeenCall, @Nullable String> value, Predicate<@Nullable String> test) {}
@@ -111,11 +111,11 @@ final class CallCondition {
             there(of, match, "matches " + shown(match.getRegex()), value, Pattern.compile(match.getRegex())::matches);
         } else {
             boolean present = (!match.hasPresent() || match.getPresent()) != match.getInvert();
-            add(of, present ? "is there" : "is absent", value, seen -> (seen != null) == present);
+            add(of, present ? "is present" : "is absent", value, seen -> (seen != null) == present);
         }
     }
 
-    /** As proxies have it, a value that is not there fits no test, not even one that is turned round. */
+    /** Adds a condition on a value. As in Envoy, an absent value fails the test even if the test is inverted. */
     private void there(
             String of,
             TrafficValueMatch match,
@@ -125,7 +125,7 @@ final class CallCondition {
         boolean wanted = !match.getInvert();
         add(
                 of,
-                wanted ? expected : "is there, and not: " + expected,
+                wanted ? expected : "is present, and not: " + expected,
                 value,
                 seen -> seen != null && test.test(seen) == wanted);
     }
@@ -144,7 +144,7 @@ final class CallCondition {
         return true;
     }
 
-    /** Why it holds, or the first part that does not. */
+    /** Describes why the call matches, or the first condition that it fails. */
     String reason(SeenCall call) {
         List<String> held = new ArrayList<>();
         for (Part part : parts) {

@@ -6,20 +6,24 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Which zone's instances get the calls of a caller: his own while it has enough, then those that a policy fails over to. */
+/**
+ * Zone-aware routing: prefers the caller's zone while it has enough healthy instances, then the policy's failover
+ * zones.
+ */
 @Internal
 public final class NearestZone {
     private NearestZone() {}
 
     /**
-     * The instances of the first zone that has enough healthy ones; all if none has, or if the caller's zone is not known.
+     * Returns the instances of the first zone that has enough healthy ones. Returns all instances if no zone has, or if
+     * the caller's zone is unknown.
      *
-     * @param instances those that may be called
-     * @param zone tells where one is
-     * @param healthy tells whether one is well
-     * @param ofCaller zone of the caller; empty if it is not known
-     * @param failover further zones, in their order
-     * @param enough least healthy instances of a zone
+     * @param instances the instances that may be called
+     * @param zone returns the zone of an instance
+     * @param healthy whether an instance is healthy
+     * @param ofCaller zone of the caller; empty if unknown
+     * @param failover the failover zones, in order
+     * @param enough the minimum number of healthy instances in a zone
      */
     public static <T> List<T> of(
             List<T> instances,

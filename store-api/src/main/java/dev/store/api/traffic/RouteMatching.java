@@ -9,10 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Which route of a policy decides about a call: the first one that matches. Made once for each version of a policy; safe for
- * use by several threads.
- */
+/** Finds the first route of a traffic policy that matches a call. Created once per policy version; thread-safe. */
 @Internal
 public final class RouteMatching {
     private record Compiled(TrafficRoute route, String label, List<CallCondition> conditions) {}
@@ -21,9 +18,9 @@ public final class RouteMatching {
     private final String service;
 
     /**
-     * Reads the routes of a policy.
+     * Compiles the routes of a policy.
      *
-     * @throws PatternSyntaxException if an expression is none; members publish no such policy
+     * @throws PatternSyntaxException if a regular expression is invalid; members do not publish such a policy
      */
     public RouteMatching(TrafficPolicy policy) {
         service = policy.getService();
@@ -35,7 +32,7 @@ public final class RouteMatching {
         }
     }
 
-    /** The route that decides about a call; empty if none matches, and the call goes to all instances. */
+    /** The first matching route; empty if none matches, in which case the call goes to all instances. */
     public Optional<TrafficRoute> route(TrafficCall call) {
         SeenCall seen = new SeenCall(call, service);
         for (Compiled compiled : routes) {
@@ -46,7 +43,7 @@ public final class RouteMatching {
         return Optional.empty();
     }
 
-    /** The routes in order up to the one that decides, each with the reason why it does or does not. */
+    /** The routes up to the first matching one, each with the reason why it does or does not match. */
     public List<TrafficStep> steps(TrafficCall call) {
         SeenCall seen = new SeenCall(call, service);
         List<TrafficStep> steps = new ArrayList<>();
@@ -64,7 +61,7 @@ public final class RouteMatching {
         return steps;
     }
 
-    /** What a route is called: its name, or its place in the policy. */
+    /** The display name of a route: its name, or its position in the policy. */
     public static String label(TrafficRoute route, int index) {
         return route.getName().isEmpty() ? "routes[" + index + "]" : route.getName();
     }

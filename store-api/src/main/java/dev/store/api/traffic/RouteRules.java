@@ -6,15 +6,15 @@ import dev.store.api.v1.TrafficRoute;
 import dev.store.api.v1.TrafficRules;
 import org.jspecify.annotations.Nullable;
 
-/** What holds for the calls of a route: its own rules, and for each that it leaves out the policy's. */
+/** Computes the effective rules of a route: its own rules, with the policy's rules as defaults. */
 @Internal
 public final class RouteRules {
     private RouteRules() {}
 
     /**
-     * The rules for a call.
+     * Returns the effective rules for a call.
      *
-     * @param route the one that decides about it; null if none matches
+     * @param route the matching route; null if none matches
      */
     public static TrafficRules of(TrafficPolicy policy, @Nullable TrafficRoute route) {
         TrafficRules.Builder rules = policy.getRules().toBuilder();
@@ -25,7 +25,7 @@ public final class RouteRules {
         if (own.hasTimeoutMs()) {
             rules.setTimeoutMs(own.getTimeoutMs());
         }
-        // Each as a whole: half of one retry policy and half of another is neither.
+        // Each section is replaced as a whole, because a field-by-field mix of two retry policies makes no sense.
         if (own.hasRetry()) {
             rules.setRetry(own.getRetry());
         }

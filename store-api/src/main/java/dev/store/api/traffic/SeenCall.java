@@ -4,14 +4,18 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The parts of a call that conditions look at. */
+/** The normalized attributes of a call that route conditions test. */
 final class SeenCall {
     private final TrafficCall call;
     private final String service;
     private final String path;
     private final @Nullable String query;
 
-    /** @param service the host of a call that names none */
+    /**
+     * Normalizes a call.
+     *
+     * @param service the default host, for a call that names none
+     */
     SeenCall(TrafficCall call, String service) {
         this.service = service;
         this.call = call;
@@ -29,11 +33,11 @@ final class SeenCall {
         return call.method();
     }
 
-    /** In lower case, without its port. */
+    /** The host in lower case, without its port. */
     String host() {
         String host = authority().toLowerCase(Locale.ROOT);
         int colon = host.lastIndexOf(':');
-        // The colons of an IPv6 address stand in brackets.
+        // The colons of an IPv6 address are inside brackets.
         return colon > host.lastIndexOf(']') ? host.substring(0, colon) : host;
     }
 
@@ -55,7 +59,7 @@ final class SeenCall {
         };
     }
 
-    /** The first value of a parameter, as it is written; null if there is none. */
+    /** The first value of a query parameter, not decoded; null if there is none. */
     @Nullable
     String parameter(String name) {
         if (query == null) {

@@ -3,13 +3,13 @@ package dev.store.api.traffic;
 import dev.store.api.Internal;
 import org.jspecify.annotations.Nullable;
 
-/** A call as routes see it. */
+/** The attributes of a call that routes match on. */
 @Internal
 public interface TrafficCall {
-    /** Path, with the query if there is one; of gRPC {@code /package.Service/Method}. */
+    /** The path with its query, if any; for gRPC {@code /package.Service/Method}. */
     String path();
 
-    /** Method of HTTP; calls of gRPC are all POST. */
+    /** The HTTP method, which is always POST for gRPC. */
     default String method() {
         return "POST";
     }

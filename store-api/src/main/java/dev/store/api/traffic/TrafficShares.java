@@ -9,15 +9,15 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 
-/** Where the calls of a route go, and which instances belong to a subset. */
+/** Splits a route's traffic among its weighted targets, and matches instances against subsets. */
 @Internal
 public final class TrafficShares {
-    /** What the weights of a route add up to. */
+    /** The sum of a route's weights in a published policy. */
     public static final int WHOLE = 100;
 
     private TrafficShares() {}
 
-    /** Share of a target in percent; one that stands alone and says nothing has all. */
+    /** The weight of a target in percent. A route's only target defaults to 100. */
     public static int weight(TrafficRoute route, TrafficTarget target) {
         return target.hasWeight() ? target.getWeight() : route.getTargetsCount() == 1 ? WHOLE : 0;
     }
@@ -32,10 +32,10 @@ public final class TrafficShares {
     }
 
     /**
-     * The target of one call.
+     * Selects the target of one call.
      *
      * @param point less than the {@link #total}: random, or the same for calls that belong together
-     * @return empty if the route names none, and its calls go to all instances of the service
+     * @return empty if the route has no targets, in which case its calls go to all instances of the service
      */
     public static Optional<TrafficTarget> target(TrafficRoute route, int point) {
         int end = 0;
@@ -48,7 +48,7 @@ public final class TrafficShares {
         return Optional.empty();
     }
 
-    /** The subset of a name; empty for the empty name, and for one that the policy does not know. */
+    /** The subset with this name; empty if the name is empty or the policy does not define it. */
     public static Optional<TrafficSubset> subset(TrafficPolicy policy, String name) {
         return name.isEmpty()
                 ? Optional.empty()

@@ -43,7 +43,7 @@ class PlaceTest {
                 .build()
                 .start();
         try (StoreClient store = StoreClient.connect("127.0.0.1:" + member.getPort())) {
-            SharedLease shared = new SharedLease(store, Duration.ofMinutes(10));
+            SharedLease shared = new SharedLease(store.leases(), store.calls(), Duration.ofMinutes(10));
             Lease lease = shared.use().join();
             List<Long> asked = new CopyOnWriteArrayList<>();
             CompletableFuture<Place> place = new CompletableFuture<>();

@@ -7,15 +7,16 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * How configuration is read.
+ * The properties of the configuration import.
  *
- * @param group Group of the entries that an import without a name means.
- * @param name Name of the application in the names of entries; spring.application.name if it is not set.
- * @param instance Id of this instance, for gray releases and receipts; the name and the host if it is not set.
- * @param labels Labels of this instance, for gray releases.
- * @param cache Folder for what was read last, with which the application starts while the cluster is down.
- * @param patience How long to wait for the cluster at the start.
- * @param refresh Whether beans are bound anew when an entry changes.
+ * @param group Group of the entries that an import without a name reads.
+ * @param name Name of the application in entry names. Defaults to spring.application.name.
+ * @param instance Id of this instance, for canary releases and the rollout status. Defaults to the application name and
+ *     the host.
+ * @param labels Labels of this instance, for canary releases.
+ * @param cache Directory that caches the configuration, so that the application can start while the cluster is down.
+ * @param patience Startup timeout: how long to wait for the cluster.
+ * @param refresh Whether beans are rebound when an entry changes.
  */
 @ConfigurationProperties("store.config")
 public record ConfigProperties(

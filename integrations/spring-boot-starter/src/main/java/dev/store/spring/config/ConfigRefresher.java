@@ -21,7 +21,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 public final class ConfigRefresher implements ApplicationListener<ApplicationReadyEvent>, DisposableBean {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigRefresher.class);
 
-    /** The entries of one release come one after the other, and are to be seen together. */
+    /** The debounce delay. The entries of one release arrive one by one, and should cause one refresh. */
     private static final long GATHER_MS = 50;
 
     private final FollowedEntries entries;
@@ -34,7 +34,7 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
         return made;
     });
 
-    /** A refresher that begins when the application is ready. */
+    /** Creates a refresher that starts when the application is ready. */
     public ConfigRefresher(FollowedEntries entries, ContextRefresher refresher) {
         this.entries = entries;
         this.refresher = refresher;
@@ -72,7 +72,7 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
                             missed));
         } catch (RuntimeException e) {
             if (running.isActive()) {
-                LOG.error("configuration has changed, and cannot be taken over; the application goes on as it is", e);
+                LOG.error("cannot apply the changed configuration; the application keeps running", e);
             }
         }
     }

@@ -35,7 +35,7 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
     private static final String PREFIX = "store:";
     private static final String SHARED = "application";
 
-    /** By rising precedence. */
+    /** In order of increasing precedence. */
     private static final List<String> EXTENSIONS = List.of("", ".toml", ".json", ".yaml", ".yml", ".properties");
 
     private static final Pattern ENTRY_NAME =
@@ -49,7 +49,7 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
 
     @Override
     public int getOrder() {
-        // Before the one for files, which takes whatever is left.
+        // Before the resolver for files, which accepts every location.
         return 0;
     }
 
@@ -149,7 +149,7 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
                 : binder.bind("spring.application.name", String.class).orElse(SHARED);
     }
 
-    /** One client, and one subscription for each import, for the start and for whatever follows. */
+    /** Registers the client and subscriptions that all imports share, at startup and in later refreshes. */
     private static void share(ConfigDataLocationResolverContext context) {
         ConfigurableBootstrapContext bootstrap = context.getBootstrapContext();
         if (bootstrap.isRegistered(FollowedEntries.class)) {

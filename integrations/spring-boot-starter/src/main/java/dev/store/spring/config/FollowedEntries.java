@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.config.ConfigDataResourceNotFoundException;
 
-/** The entries that the application was configured with, kept up to date as long as it runs. Thread-safe. */
+/** The subscriptions to the application's imported entries, which stay open while it runs. Thread-safe. */
 public final class FollowedEntries implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FollowedEntries.class);
     private static final Duration CACHE_AFTER = Duration.ofSeconds(3);
@@ -48,17 +48,17 @@ public final class FollowedEntries implements AutoCloseable {
         this.resolved = new ResolvedEntries(client, identity, cache, this::reportChange);
     }
 
-    /** The client that reads them. */
+    /** The client that reads the entries. */
     public StoreClient client() {
         return client;
     }
 
-    /** Whether one has changed since it was first read. */
+    /** Whether an entry has changed since it was first read. */
     boolean haveChanged() {
         return changed;
     }
 
-    /** Tells somebody of each change from now on, on a thread that must not be held up. */
+    /** Sets the listener for future changes. It must not block. */
     void onChange(Runnable told) {
         listener = told;
     }

@@ -55,6 +55,8 @@ final class ResolvedEntries implements AutoCloseable {
     private final Map<String, Result> results = new HashMap<>();
 
     /**
+     * The result of resolving an entry.
+     *
      * @param version the version that the subscription had delivered
      * @param content null if it could not be resolved
      */

@@ -1,4 +1,4 @@
-/** {@code spring.config.import=store:}, and what happens when an entry changes. */
+/** Implements {@code spring.config.import=store:}, and refreshes beans when an entry changes. */
 @NullMarked
 package dev.store.spring.config;
 

@@ -11,8 +11,8 @@ import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Registers the application once all of it has started, if it has a port, and deregisters it before anything ends. A cluster that
- * does not answer delays only that.
+ * Registers the application after it has fully started, if it has a port, and deregisters it at the start of shutdown.
+ * If the cluster is unreachable, registration is retried in the background.
  */
 final class AutoRegistration implements AutoServiceRegistration, SmartLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(AutoRegistration.class);
@@ -22,7 +22,7 @@ final class AutoRegistration implements AutoServiceRegistration, SmartLifecycle 
     private final OwnRegistration own;
     private final Executor later = CompletableFuture.delayedExecutor(PAUSE_SECONDS, TimeUnit.SECONDS);
 
-    /** Guarded by itself. */
+    /** Guarded by this. */
     private boolean running;
 
     AutoRegistration(StoreServiceRegistry registry, OwnRegistration own) {
@@ -50,7 +50,7 @@ final class AutoRegistration implements AutoServiceRegistration, SmartLifecycle 
             if (!reason.code().retryable()) {
                 throw reason;
             }
-            LOG.warn("not registered yet: {}", reason.getMessage());
+            LOG.warn("cannot register yet, retrying: {}", reason.getMessage());
             later.execute(this::register);
         }
     }
@@ -61,8 +61,8 @@ final class AutoRegistration implements AutoServiceRegistration, SmartLifecycle 
         try {
             registry.deregister(own);
         } catch (RuntimeException e) {
-            // The cluster finds out by itself when the signs of life end.
-            LOG.warn("not deregistered: {}", GrpcErrors.unwrap(e).getMessage());
+            // The instance expires once its heartbeats stop.
+            LOG.warn("cannot deregister: {}", GrpcErrors.unwrap(e).getMessage());
         }
     }
 

@@ -9,7 +9,7 @@ import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
-/** What chooses among the instances of one service; Spring makes one such configuration for each. */
+/** The load balancer configuration that Spring Cloud instantiates for each service. */
 class BalancerConfiguration {
     private static final Duration DEFAULT_CALL_TIMEOUT = Duration.ofMinutes(1);
 

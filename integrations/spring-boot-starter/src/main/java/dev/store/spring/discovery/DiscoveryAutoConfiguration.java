@@ -16,7 +16,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
-/** Services: finding them, choosing among their instances, and being one. */
+/** Auto-configures service discovery, load balancing and the application's own registration. */
 @AutoConfiguration(
         afterName = "dev.store.spring.StoreAutoConfiguration",
         beforeName = {

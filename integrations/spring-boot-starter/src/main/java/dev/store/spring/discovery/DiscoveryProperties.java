@@ -8,22 +8,22 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * How the application finds services, and is found.
+ * The properties of service discovery and registration.
  *
- * @param enabled Whether services are found in Store.
- * @param register Whether the application is registered as an instance.
- * @param loadBalancer Whether Store's balancer chooses among instances, rather than Spring's.
- * @param service Name of the service; spring.application.name if it is not set.
- * @param node What keeps equal ids apart; the name of the host if it is not set.
- * @param instance Id of the instance on its node; its port if it is not set.
- * @param address Address under which others reach the application; found out if it is not set.
- * @param port Port under which others reach it; that of the web server if it is 0.
- * @param secure Whether that port speaks HTTPS.
+ * @param enabled Whether to use Store for service discovery.
+ * @param register Whether to register the application as an instance.
+ * @param loadBalancer Whether to use Store's load balancer instead of Spring's.
+ * @param service Name of the service. Defaults to spring.application.name.
+ * @param node Name of the node, which distinguishes instances with the same id. Defaults to the host name.
+ * @param instance Id of the instance on its node. Defaults to its port.
+ * @param address Address at which callers reach the application. Detected automatically by default.
+ * @param port Port at which callers reach the application. 0 means the web server's port.
+ * @param secure Whether that port uses HTTPS.
  * @param version Version of the application.
- * @param weight Share of the load relative to others, 1 to 6553500.
- * @param ttl Time without a sign of life after which the instance is critical.
- * @param tags Tags.
- * @param metadata Whatever else others are to know.
+ * @param weight Load-balancing weight relative to other instances, 1 to 6553500.
+ * @param ttl Time without a heartbeat after which the instance is critical.
+ * @param tags Tags of the instance.
+ * @param metadata Metadata of the instance.
  */
 @ConfigurationProperties("store.discovery")
 public record DiscoveryProperties(

@@ -14,9 +14,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.springframework.cloud.client.ServiceInstance;
 
-/** The services that the application has asked for, followed from then on: asking again asks nobody. Thread-safe. */
+/**
+ * An LRU cache of balancers for the services that the application has looked up. Each watches its service, so later
+ * lookups make no network call. Thread-safe.
+ */
 final class FollowedServices implements AutoCloseable {
-    /** The one that was asked for longest ago is let go of. */
+    /** Maximum number of services. Beyond it, the least recently used one is closed. */
     private static final int MOST = 1_000;
 
     private final StoreClient client;
@@ -32,7 +35,7 @@ final class FollowedServices implements AutoCloseable {
         this.patience = properties.timeout();
     }
 
-    /** What chooses among the instances of a service. */
+    /** Returns the balancer of a service, and creates it on first use. */
     ServiceBalancer balancer(String service) {
         synchronized (followed) {
             ServiceBalancer known = followed.get(service);
@@ -62,7 +65,7 @@ final class FollowedServices implements AutoCloseable {
                 });
     }
 
-    /** Of a service that has lost too many at once, those that were lost count as well: it may be the network. */
+    /** A protected service also returns its critical instances, because a mass failure may be a network problem. */
     private static List<ServiceInstance> callable(ServiceState state) {
         return state.instances().stream()
                 .filter(instance -> !instance.draining())

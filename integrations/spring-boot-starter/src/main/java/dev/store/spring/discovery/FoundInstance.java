@@ -5,7 +5,7 @@ import java.net.URI;
 import java.util.HashMap;
 import java.util.Map;
 
-/** An instance of Store's registry as Spring knows instances. */
+/** Adapts a Store instance to Spring Cloud's {@code ServiceInstance}. */
 class FoundInstance implements org.springframework.cloud.client.ServiceInstance {
     /** The name of a port that speaks HTTPS. */
     static final String HTTPS = "https";

@@ -7,7 +7,7 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.commons.util.InetUtils;
 
-/** The application itself as an instance. */
+/** The Spring Cloud registration of this application. */
 public final class OwnRegistration implements Registration {
     private final DiscoveryProperties settings;
     private final StoreProperties store;
@@ -22,7 +22,7 @@ public final class OwnRegistration implements Registration {
         this.host = host;
     }
 
-    /** Takes the port that the web server has opened. */
+    /** Records the port that the web server has opened. */
     void opened(int port) {
         webPort = port;
     }

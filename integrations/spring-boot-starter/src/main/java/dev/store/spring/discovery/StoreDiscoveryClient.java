@@ -4,7 +4,7 @@ import java.util.List;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
-/** Finds instances in Store. */
+/** The blocking Spring Cloud discovery client for Store. */
 final class StoreDiscoveryClient implements DiscoveryClient {
     private final FollowedServices services;
 

@@ -19,8 +19,8 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Chooses instances as the policy of the service in Store says: by weight, load or latency, the caller's zone first, without those
- * that fail again and again.
+ * A Spring Cloud load balancer that applies the service's policy in Store: its algorithm, zone preference and outlier
+ * ejection.
  */
 final class StoreLoadBalancer
         implements ReactorServiceInstanceLoadBalancer, LoadBalancerLifecycle<Object, Object, ServiceInstance> {
@@ -31,7 +31,11 @@ final class StoreLoadBalancer
     private final Duration pickTimeout;
     private final Duration callTimeout;
 
-    /** @param callTimeout after this time, a call whose outcome has not been reported counts as failed */
+    /**
+     * Creates the balancer of one service.
+     *
+     * @param callTimeout after this time, a call whose outcome has not been reported counts as failed
+     */
     StoreLoadBalancer(FollowedServices services, String service, Duration pickTimeout, Duration callTimeout) {
         this.services = services;
         this.service = service;

@@ -5,7 +5,7 @@ import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Finds instances in Store without holding up a thread. */
+/** The reactive Spring Cloud discovery client for Store. */
 final class StoreReactiveDiscoveryClient implements ReactiveDiscoveryClient {
     private final FollowedServices services;
 

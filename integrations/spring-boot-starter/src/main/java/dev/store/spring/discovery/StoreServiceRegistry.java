@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 
-/** Registers instances, and keeps them alive as long as the application runs. Thread-safe. */
+/** The Spring Cloud service registry, which registers instances and sends their heartbeats. Thread-safe. */
 public final class StoreServiceRegistry implements ServiceRegistry<OwnRegistration> {
     private static final String UP = "UP";
     private static final String OUT = "OUT_OF_SERVICE";
@@ -39,7 +39,7 @@ public final class StoreServiceRegistry implements ServiceRegistry<OwnRegistrati
         }
     }
 
-    /** {@code OUT_OF_SERVICE} keeps new callers away, {@code UP} lets them in again. */
+    /** {@code OUT_OF_SERVICE} drains the instance, and {@code UP} lets it receive traffic again. */
     @Override
     public void setStatus(OwnRegistration own, String status) {
         if (!status.equals(UP) && !status.equals(OUT)) {

@@ -4,7 +4,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.context.ApplicationListener;
 
-/** Tells the registration which port the web server has opened; that of the actuator is none of its business. */
+/** Passes the web server's port to the registration, ignoring the actuator's management port. */
 final class WebPort implements ApplicationListener<WebServerInitializedEvent> {
     private final ObjectProvider<OwnRegistration> own;
 

@@ -1,4 +1,4 @@
-/** Services: the application's own registration, others' instances, and the choice among them. */
+/** Spring Cloud integration for service registration, discovery and load balancing. */
 @NullMarked
 package dev.store.spring.discovery;
 
