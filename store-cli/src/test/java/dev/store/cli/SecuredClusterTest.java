@@ -99,8 +99,8 @@ class SecuredClusterTest {
                     run(member).run("get", "k", "--ca", ca, "--server-name", "n1.member.store", "--timeout", "2s");
 
             assertThat(plain.err()).contains("Does it require TLS?");
-            assertThat(stranger.err()).contains("signed by nobody who is trusted", "Check --ca");
-            assertThat(misnamed.err()).contains("for other names", "--server-name");
+            assertThat(stranger.err()).contains("not signed by a trusted CA", "Check --ca");
+            assertThat(misnamed.err()).contains("does not match the host name", "--server-name");
             assertThat(nobody.err())
                     .containsAnyOf("wants a certificate of the client", "requires a trusted client certificate")
                     .contains("--cert");

@@ -67,7 +67,7 @@ class LibraryVersionsIT {
                         "keys?balancing=channel: goodbye",
                         "missing: UNAVAILABLE: service: missing: no such service",
                         "missing?balancing=channel: UNAVAILABLE: service: missing: no such service",
-                        "routed: UNAVAILABLE: service: keys subset new: no instance that may be called",
+                        "routed: UNAVAILABLE: service: keys subset new: no available instance",
                         "Policy[balancing: BALANCING_PEAK_EWMA ]");
     }
 

@@ -145,7 +145,7 @@ class FailoverTest {
         try (StoreClient single = StoreClient.connect(one.endpoint()).timeout(Duration.ofSeconds(2))) {
             StoreException error = failure(single.kv().get("a"));
 
-            assertThat(error).hasMessageMatching(one.endpoint() + " did not answer within [0-9.]+ s");
+            assertThat(error).hasMessageMatching(one.endpoint() + " did not respond within [0-9.]+ s");
             assertThat(error.toString()).contains(": DEADLINE_EXCEEDED: " + one.endpoint());
         }
     }

@@ -206,7 +206,7 @@ class KeepAliveTest {
 
         StoreException cause = lease.lost().get(10, TimeUnit.SECONDS);
 
-        assertThat(cause).hasMessageContaining("may have ended");
+        assertThat(cause).hasMessageContaining("may have expired");
         assertThat(lease.remaining()).isZero();
     }
 

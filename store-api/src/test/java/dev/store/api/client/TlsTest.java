@@ -80,7 +80,7 @@ class TlsTest {
     void aMemberOfAnotherAuthorityIsRefusedWithWhatToDo() throws Exception {
         Path other = new Certificates(folder, "other").ca;
         try (FakeMember member = member("localhost", ClientAuth.NONE)) {
-            assertThat(failure(to(member).authorities(other))).hasMessageContaining("signed by nobody who is trusted");
+            assertThat(failure(to(member).authorities(other))).hasMessageContaining("not signed by a trusted CA");
             assertThat(failure(to(member).tls())).hasMessageContaining("the CA file of the cluster");
         }
     }
@@ -90,11 +90,11 @@ class TlsTest {
         try (FakeMember member = member("n1.member.store", ClientAuth.NONE)) {
             StoreClientBuilder trusting = to(member).authorities(certificates.ca);
 
-            assertThat(failure(trusting)).hasMessageContaining("for other names");
+            assertThat(failure(trusting)).hasMessageContaining("does not match the host name");
             try (StoreClient client = trusting.serverName("n1.member.store").build()) {
                 assertThat(client.kv().put("k", "v").join().revision()).isPositive();
             }
-            assertThat(failure(trusting.serverName("n2.member.store"))).hasMessageContaining("for other names");
+            assertThat(failure(trusting.serverName("n2.member.store"))).hasMessageContaining("does not match the host name");
         }
     }
 
@@ -142,7 +142,7 @@ class TlsTest {
 
         assertThatThrownBy(() -> builder.authorities(folder.resolve("none")).build())
                 .hasMessageContaining("none: no such file");
-        assertThatThrownBy(() -> builder.authorities(empty).build()).hasMessageContaining("no PEM file");
+        assertThatThrownBy(() -> builder.authorities(empty).build()).hasMessageContaining("not a PEM file");
         assertThatThrownBy(() -> builder.authorities(key).build()).hasMessageContaining("a private key");
         builder.authorities(certificates.ca);
         assertThatThrownBy(() -> builder.certificate(key, certificate).build()).hasMessageContaining("swapped");

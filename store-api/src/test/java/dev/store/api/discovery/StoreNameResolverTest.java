@@ -176,7 +176,7 @@ class StoreNameResolverTest {
     @Test
     void errorNamesWhatCannotBeLookedUp() throws InterruptedException {
         NameResolver resolver = resolver("store:///s?version=2&balancing=channel");
-        assertThat(next()).singleElement().asString().contains("names that cannot be looked up: [c]");
+        assertThat(next()).singleElement().asString().contains("cannot resolve the host names [c]");
         resolver.shutdown();
     }
 }

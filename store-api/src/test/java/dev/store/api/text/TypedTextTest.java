@@ -102,7 +102,7 @@ class TypedTextTest {
 
     @ParameterizedTest
     @CsvSource({
-        "https://a:1, TLS is not supported",
+        "https://a:1, TLS is configured separately",
         "dns:///a:1, without dns://",
         "2001:db8::1, in brackets",
         "[x]:1, in brackets",

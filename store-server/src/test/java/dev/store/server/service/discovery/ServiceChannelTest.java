@@ -125,7 +125,7 @@ class ServiceChannelTest {
             store.services().drain("s", "h", "light", true).join();
             store.services().drain("s", "h", "heavy", true).join();
             TestCluster.await("no instance is left", () -> !call(channel).isOk());
-            assertThat(call(channel).getDescription()).contains("no instance that may be called");
+            assertThat(call(channel).getDescription()).contains("no available instance");
 
             store.services().drain("s", "h", "light", false).join();
             TestCluster.await("one is back", () -> call(channel).isOk());
