@@ -129,7 +129,8 @@ final class KeepAlives {
     private void leaveBehind(KeepAliveStream hung) {
         StoreException cause = new StoreException(
                 ErrorCode.DEADLINE_EXCEEDED,
-                hung.endpoint().address() + ": no response to a keepalive within " + patienceNanos() / 1_000_000 + " ms");
+                hung.endpoint().address() + ": no response to a keepalive within " + patienceNanos() / 1_000_000
+                        + " ms");
         if (connection.endpoints().size() == 1) {
             hung.close();
             ended(hung, cause);

@@ -149,11 +149,13 @@ final class KeptLease implements Lease {
     static StoreException denied(long id) {
         return new StoreException(
                 ErrorCode.PERMISSION_DENIED,
-                "this client may not renew lease " + id + " (expected: a lease that it granted, or the roles of the lease's owner)");
+                "this client may not renew lease " + id
+                        + " (expected: a lease that it granted, or the roles of the lease's owner)");
     }
 
     static StoreException notFound(long id) {
         return new StoreException(
-                ErrorCode.LEASE_NOT_FOUND, "lease: " + id + " (expected: an existing lease; it has expired or was revoked)");
+                ErrorCode.LEASE_NOT_FOUND,
+                "lease: " + id + " (expected: an existing lease; it has expired or was revoked)");
     }
 }

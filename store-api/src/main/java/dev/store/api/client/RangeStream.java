@@ -60,7 +60,8 @@ final class RangeStream implements EntryStream {
         Attempt open;
         synchronized (this) {
             if (pull != null) {
-                throw new IllegalStateException("entries: requested again (expected: only after the previous request has completed)");
+                throw new IllegalStateException(
+                        "entries: requested again (expected: only after the previous request has completed)");
             }
             if (failure != null) {
                 return CompletableFuture.failedFuture(failure);

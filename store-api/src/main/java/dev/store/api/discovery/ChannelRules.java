@@ -124,7 +124,7 @@ final class ChannelRules extends InternalConfigSelector {
             return Result.forError(Status.UNAVAILABLE.withDescription(
                     "calls in flight: " + steering.policy().getBreaker().getMaxRequests()
                             + " (expected: fewer; the circuit breaker of the service's traffic policy"
-                                    + " allows no more)"));
+                            + " allows no more)"));
         }
         return Result.newBuilder()
                 .setConfig(config)

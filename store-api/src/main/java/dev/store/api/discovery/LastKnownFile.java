@@ -134,7 +134,8 @@ final class LastKnownFile {
             }
             Files.move(beside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            System.getLogger(LastKnownFile.class.getName()).log(System.Logger.Level.WARNING, "cannot write the service cache " + file, e);
+            System.getLogger(LastKnownFile.class.getName())
+                    .log(System.Logger.Level.WARNING, "cannot write the service cache " + file, e);
         }
     }
 }

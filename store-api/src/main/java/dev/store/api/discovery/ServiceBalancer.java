@@ -137,7 +137,7 @@ public final class ServiceBalancer implements AutoCloseable {
                     ErrorCode.OVERLOADED,
                     "service: " + service + " has " + limits.getMaxRequests()
                             + " calls in flight from this process (expected: fewer; the circuit breaker of"
-                                    + " its traffic policy allows no more)");
+                            + " its traffic policy allows no more)");
         }
     }
 

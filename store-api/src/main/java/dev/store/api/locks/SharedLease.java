@@ -1,8 +1,8 @@
 package dev.store.api.locks;
 
 import dev.store.api.Limits;
-import dev.store.api.client.Lease;
 import dev.store.api.client.Calls;
+import dev.store.api.client.Lease;
 import dev.store.api.client.LeaseClient;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;

@@ -94,7 +94,8 @@ class TlsTest {
             try (StoreClient client = trusting.serverName("n1.member.store").build()) {
                 assertThat(client.kv().put("k", "v").join().revision()).isPositive();
             }
-            assertThat(failure(trusting.serverName("n2.member.store"))).hasMessageContaining("does not match the host name");
+            assertThat(failure(trusting.serverName("n2.member.store")))
+                    .hasMessageContaining("does not match the host name");
         }
     }
 
