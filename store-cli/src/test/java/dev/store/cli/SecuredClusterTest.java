@@ -102,7 +102,7 @@ class SecuredClusterTest {
             assertThat(stranger.err()).contains("not signed by a trusted CA", "Check --ca");
             assertThat(misnamed.err()).contains("does not match the host name", "--server-name");
             assertThat(nobody.err())
-                    .containsAnyOf("wants a certificate of the client", "requires a trusted client certificate")
+                    .contains("requires a trusted client certificate")
                     .contains("--cert");
             assertThat(nobody.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
         }

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests the lifecycle, settings and isolation of an embedded cluster. */
 @Timeout(300)
 class EmbeddedStoreTest {
     @Test

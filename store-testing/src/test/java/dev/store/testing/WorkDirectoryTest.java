@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the cleanup of abandoned work directories. */
 class WorkDirectoryTest {
     @Test
     void onlyTheDirectoryOfAKilledJvmIsDeleted(@TempDir Path parent) throws IOException {

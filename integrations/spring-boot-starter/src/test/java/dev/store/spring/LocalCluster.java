@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Three nodes on this machine, started and killed as users do it. */
+/** A cluster of three local processes, started and killed with the command line. */
 final class LocalCluster implements AutoCloseable {
     private static final int BASE_PORT = 24_700;
 
@@ -23,7 +23,7 @@ final class LocalCluster implements AutoCloseable {
         return "127.0.0.1:" + BASE_PORT + ",127.0.0.1:" + (BASE_PORT + 10) + ",127.0.0.1:" + (BASE_PORT + 20);
     }
 
-    /** Runs the command line; fails with what it says if it does. */
+    /** Runs the command line, and fails with its output if the command fails. */
     final String run(String... arguments) {
         List<String> command = new ArrayList<>(List.of(store.toString()));
         command.addAll(List.of(arguments));
@@ -31,13 +31,13 @@ final class LocalCluster implements AutoCloseable {
             ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
             builder.environment().put("STORE_LOCAL_DIR", folder.toString());
             builder.environment().put("STORE_ENDPOINTS", endpoints());
-            // Nodes live on, and would hold the pipe.
+            // Use a file, because the nodes outlive the command and would keep a pipe open.
             Path output = folder.resolveSibling("output-" + System.nanoTime());
             Process process = builder.redirectOutput(output.toFile()).start();
             int code = process.waitFor();
             String text = java.nio.file.Files.readString(output, StandardCharsets.UTF_8);
             if (code != 0) {
-                throw new AssertionError(command + " ended with " + code + ": " + text);
+                throw new AssertionError(command + " exited with " + code + ": " + text);
             }
             return text;
         } catch (IOException e) {

@@ -24,7 +24,7 @@ abstract class NodeLossScenario {
     /** Publishes a configuration entry. */
     abstract void publish(String entry, String content);
 
-    /** Takes one of the three nodes away. */
+    /** Stops one of the three nodes. */
     abstract void loseNode();
 
     /** Returns when the application has stopped. */
@@ -93,7 +93,7 @@ abstract class NodeLossScenario {
                         "--spring.config.import=store:",
                         "--store.endpoints=" + endpoints,
                         "--store.namespace=" + namespace,
-                        // Machines of a build may be busy.
+                        // Build machines may be busy.
                         "--store.config.patience=60s",
                         "--store.timeout=30s",
                         "--store.zone=b",

@@ -27,7 +27,7 @@ class Payments {
         this.limits = limits;
     }
 
-    /** What the application is configured with. */
+    /** The application's configuration properties. */
     @ConfigurationProperties("limits")
     static class Limits {
         private int max;
@@ -71,7 +71,7 @@ class Payments {
         return limits;
     }
 
-    /** The highest amount after the next change; fails if none comes. */
+    /** Returns the maximum amount after the next refresh, and fails if there is none. */
     int nextMax() throws InterruptedException {
         Integer max = changes.poll(30, TimeUnit.SECONDS);
         if (max == null) {

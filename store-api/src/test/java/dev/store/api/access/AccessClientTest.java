@@ -39,7 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What is asked of the access service arrives as it was meant, and so do its answers. */
+/** Tests that the access client converts requests and responses correctly. */
 @Timeout(60)
 class AccessClientTest {
     private Server server;

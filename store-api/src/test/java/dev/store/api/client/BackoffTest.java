@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
+/** Tests the bounds of exponential backoff with jitter. */
 class BackoffTest {
     private final Backoff backoff = Backoff.of(Duration.ofMillis(50), Duration.ofSeconds(2));
 

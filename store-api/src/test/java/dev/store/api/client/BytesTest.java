@@ -7,7 +7,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
-/** Bytes are ordered as keys are, and are shown so that a person can read them. */
+/** Tests the ordering, formatting and immutability of {@link Bytes}. */
 class BytesTest {
     @Property(seed = "18")
     void theOrderIsThatOfUnsignedBytes(@ForAll byte[] a, @ForAll byte[] b) {

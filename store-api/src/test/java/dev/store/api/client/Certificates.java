@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 
-/** An authority in a folder, and files with certificates that it signs. */
+/** A test CA in a directory, which issues certificate files. */
 final class Certificates {
     private final Path folder;
     private final X509Bundle authority;
@@ -28,7 +28,7 @@ final class Certificates {
         this.ca = write(name + "-ca.pem", authority.getCertificatePEM());
     }
 
-    /** A certificate for the host "localhost" and whatever else. */
+    /** Issues a certificate for this subject and host. */
     X509Bundle issue(String subject, String host) throws Exception {
         return builder(subject, host).buildIssuedBy(authority);
     }
@@ -56,7 +56,7 @@ final class Certificates {
         return write(name + "-key.pem", issued.getPrivateKeyPEM());
     }
 
-    /** For a server with this certificate, that wants one of this authority of its clients. */
+    /** Server credentials with this certificate, which verify client certificates against this CA. */
     ServerCredentials server(X509Bundle issued, TlsServerCredentials.ClientAuth clients) throws IOException {
         return TlsServerCredentials.newBuilder()
                 .keyManager(stream(issued.getCertificatePathPEM()), stream(issued.getPrivateKeyPEM()))

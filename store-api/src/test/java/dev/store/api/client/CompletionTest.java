@@ -19,7 +19,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Futures complete whatever the program does with its threads, and what it gives up harms nobody. */
+/**
+ * Tests that futures complete even if the application's executor is blocked, and that cancellation has no side effects.
+ */
 @Timeout(60)
 class CompletionTest {
     private final FakeStore store = new FakeStore();

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** How the clients of many processes spread over the members. Nothing here is connected to. */
+/** Tests how many clients spread over the members. No connections are made. */
 class EndpointsTest {
     private static final List<String> ADDRESSES = List.of("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3");
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Calls go on to the next member, within their time, and never go back in time. */
+/** Tests that calls fail over to other members within their timeout, and that reads stay monotonic. */
 @Timeout(60)
 class FailoverTest {
     private final FakeStore store = new FakeStore();
@@ -131,7 +131,7 @@ class FailoverTest {
         StoreException error =
                 failure(client.timeout(Duration.ofMillis(600)).kv().put("a", "1"));
 
-        // On a busy machine the last attempt may be cut by the deadline itself: the error tells all the same.
+        // On a busy machine the last attempt may hit the deadline. The error still includes the member's message.
         assertThat(error.code() + ": " + error.getMessage())
                 .contains(ErrorCode.NO_LEADER.name())
                 .contains("scripted by member")
@@ -154,7 +154,7 @@ class FailoverTest {
     void theFirstConnectionOfAProcessMayTakeTwiceTheTime() throws IOException {
         Duration timeout = Duration.ofMillis(300);
         ChannelMaker cold = new ChannelMaker(InsecureChannelCredentials.create(), 10, new ColdStart());
-        // Connections to it are made by the system, and nobody answers.
+        // The kernel accepts connections to this socket, but nothing responds.
         try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             Endpoints endpoints = new Endpoints(List.of("127.0.0.1:" + silent.getLocalPort()), cold, false);
             try (StoreClient first = new StoreClient(

@@ -9,6 +9,7 @@ import io.grpc.Status;
 import java.nio.channels.ClosedChannelException;
 import org.junit.jupiter.api.Test;
 
+/** Tests the conversion of gRPC transport failures to error codes. */
 class FailuresTest {
     @Test
     void aConnectionThatIsGoneWhileTheRequestIsWrittenIsLostAndNoFaultOfTheMember() {

@@ -23,7 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLSession;
 
-/** Lets calls pass that carry a token it knows, and gives such for the password "right horse". */
+/** A fake authenticator that accepts known tokens, and issues them for the password "right horse". */
 final class FakeGuard extends AccessGrpc.AccessImplBase implements ServerInterceptor {
     static final String PASSWORD = "right horse";
 
@@ -33,7 +33,7 @@ final class FakeGuard extends AccessGrpc.AccessImplBase implements ServerInterce
     final Set<String> tokens = ConcurrentHashMap.newKeySet();
     final AtomicInteger logins = new AtomicInteger();
     final List<String> headers = new CopyOnWriteArrayList<>();
-    /** Names of the certificates that calls came with. */
+    /** The names in the client certificates of the received calls. */
     final List<String> names = new CopyOnWriteArrayList<>();
 
     volatile long lifeMillis = 3_600_000;

@@ -9,7 +9,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The events of some revisions, from 2 on, which {@link FakeWatchService}s send. */
+/** A fake event history, starting at revision 2, which {@link FakeWatchService} serves. */
 final class FakeHistory {
     private final List<List<Event>> revisions = new ArrayList<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();

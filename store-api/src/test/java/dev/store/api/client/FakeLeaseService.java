@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Leases with real deadlines, so that one that is not renewed in time is missed; members may share one state. */
+/** A fake lease service with real deadlines, which detects late renewals. Several members can share one state. */
 final class FakeLeaseService extends LeaseGrpc.LeaseImplBase {
     /** Time to live by id. */
     static final class State {
@@ -58,12 +58,12 @@ final class FakeLeaseService extends LeaseGrpc.LeaseImplBase {
             return ttl;
         }
 
-        /** Whether a lease was there and is no more. */
+        /** Whether a lease existed and has since been removed. */
         synchronized boolean ended(long id) {
             return id <= lastId && !exists(id);
         }
 
-        /** Leases that were renewed only after they could have ended. */
+        /** Leases that were renewed only after they could have expired. */
         synchronized Set<Long> missed() {
             return Set.copyOf(missed);
         }
@@ -92,7 +92,7 @@ final class FakeLeaseService extends LeaseGrpc.LeaseImplBase {
         denied.add(id);
     }
 
-    /** Answers each message so much later. */
+    /** Delays each response by this time. */
     synchronized FakeLeaseService late(Duration time) {
         lateness = time;
         return this;

@@ -38,17 +38,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A member that speaks the real protocol over a real socket, and misbehaves as it is told. */
+/** A fake member that speaks the real protocol over a real socket, with scripted faults. */
 final class FakeMember implements AutoCloseable {
-    /** What it does with a call. */
+    /** A fault to inject into a call. */
     enum Fault {
-        /** Fails it without doing anything. */
+        /** Fails the call without applying it. */
         REFUSE,
-        /** Does it and then fails it. */
+        /** Applies the call, then fails it. */
         APPLY_THEN_FAIL,
-        /** Does it and then drops the connection without an answer. */
+        /** Applies the call, then drops the connection without a response. */
         APPLY_THEN_DROP,
-        /** Never answers. */
+        /** Never responds. */
         HANG
     }
 
@@ -89,7 +89,7 @@ final class FakeMember implements AutoCloseable {
         return new FakeMember(store, id, InsecureServerCredentials.create(), nobody, others);
     }
 
-    /** One that speaks TLS, or lets a guard see each call first. */
+    /** Creates a member with TLS, or with an interceptor that authenticates each call. */
     static FakeMember secured(
             FakeStore store, ServerCredentials credentials, ServerInterceptor guard, BindableService... others)
             throws IOException {
@@ -100,25 +100,25 @@ final class FakeMember implements AutoCloseable {
         return "127.0.0.1:" + port;
     }
 
-    /** The next call is treated so. */
+    /** Injects a fault into the next call. */
     synchronized FakeMember next(Fault fault, ErrorCode code) {
         script.add(new Misbehaviour(fault, code));
         return this;
     }
 
-    /** Every call is treated so. */
+    /** Injects a fault into every call. */
     synchronized FakeMember always(Fault fault, ErrorCode code) {
         always = new Misbehaviour(fault, code);
         return this;
     }
 
-    /** Streamed ranges fail so after six entries. */
+    /** Makes streamed ranges fail with this code after six entries. */
     synchronized FakeMember breakStreams(ErrorCode code) {
         streamFault = code;
         return this;
     }
 
-    /** It has applied no more than this revision. */
+    /** Makes the member lag at this revision. */
     synchronized FakeMember reached(long revision) {
         reached = revision;
         return this;
@@ -133,7 +133,7 @@ final class FakeMember implements AutoCloseable {
         return List.copyOf(requests);
     }
 
-    /** Waits until it was asked this often, at most 10 s. */
+    /** Waits up to 10 s until the member has received this many requests. */
     synchronized void awaitRequests(int count) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
         while (requests.size() < count) {
@@ -208,7 +208,7 @@ final class FakeMember implements AutoCloseable {
                     server.shutdownNow();
                 }
                 case HANG -> {
-                    // No answer.
+                    // No response.
                 }
             }
         } catch (StoreException e) {

@@ -9,7 +9,7 @@ import io.grpc.stub.StreamObserver;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** Sends some bytes as a snapshot, with the right or a wrong hash. */
+/** A fake maintenance service that streams a snapshot with a correct or a wrong checksum. */
 final class FakeSnapshotService extends MaintenanceGrpc.MaintenanceImplBase {
     private final byte[] bytes;
     private final boolean wrongHash;

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The state that some {@link FakeMember}s share: keys with a revision, and the answers of numbered operations. */
+/** The state that several {@link FakeMember}s share: keys, a revision, and the responses kept for deduplication. */
 final class FakeStore {
     private final Map<String, KeyValue> keys = new TreeMap<>();
     private final Map<String, PutResponse> answers = new HashMap<>();
@@ -77,7 +77,7 @@ final class FakeStore {
         return response.build();
     }
 
-    /** The entries that a range means, in order. */
+    /** The entries of a range, in order. */
     synchronized List<KeyValue> range(Range range) {
         List<KeyValue> found = new ArrayList<>();
         for (Map.Entry<String, KeyValue> entry : keys.entrySet()) {

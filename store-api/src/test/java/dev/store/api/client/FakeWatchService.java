@@ -20,8 +20,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The watch protocol over a {@link FakeHistory}: cuts responses at random places, and breaks streams at random times if it
- * is told to.
+ * A fake watch service over a {@link FakeHistory}. It splits responses at random points, and can break streams at
+ * random.
  */
 final class FakeWatchService extends WatchGrpc.WatchImplBase {
     private final FakeHistory history;
@@ -39,7 +39,7 @@ final class FakeWatchService extends WatchGrpc.WatchImplBase {
         history.onAppend(() -> streams.forEach(Stream::pump));
     }
 
-    /** What it draws from. */
+    /** Seeds the random generator. */
     synchronized FakeWatchService seed(long seed) {
         random = new Random(seed);
         return this;
@@ -51,7 +51,7 @@ final class FakeWatchService extends WatchGrpc.WatchImplBase {
         return this;
     }
 
-    /** Refuses the next watches. */
+    /** Rejects the next watches. */
     synchronized FakeWatchService refuse(int watches, String reason) {
         refusals = watches;
         refusal = reason;
@@ -64,7 +64,7 @@ final class FakeWatchService extends WatchGrpc.WatchImplBase {
         }
     }
 
-    /** Tells all watches that nothing but the time went on. */
+    /** Sends a progress notification to all watches. */
     void progress() {
         streams.forEach(Stream::progress);
     }
@@ -110,7 +110,7 @@ final class FakeWatchService extends WatchGrpc.WatchImplBase {
         return new Stream((ServerCallStreamObserver<WatchResponse>) out);
     }
 
-    /** What one watch of a stream was sent. */
+    /** The position of one watch of a stream. */
     private static final class Sent {
         private long next;
         private int index;
@@ -211,7 +211,7 @@ final class FakeWatchService extends WatchGrpc.WatchImplBase {
             if (watch.next > history.revision()) {
                 return false;
             }
-            // Some events of the next revision, or the rest of it with some whole ones after it.
+            // Send a fragment of the next revision, or its remainder followed by some whole revisions.
             List<Event> events = history.events(watch.next);
             WatchResponse.Builder response = response(id);
             int left = events.size() - watch.index;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Leases are renewed in time, together, through failures, and their loss is told. */
+/** Tests that leases are renewed on time, in batches and across failures, and that their loss is reported. */
 @Timeout(60)
 @Execution(ExecutionMode.CONCURRENT)
 class KeepAliveTest {
@@ -144,7 +144,7 @@ class KeepAliveTest {
             Lease lease = wide.leases().open(Duration.ofSeconds(6)).join();
             third.await(() -> !third.messages().isEmpty());
 
-            // Before half of the time: as much is left for a member that answers late.
+            // More than half of the TTL is left, which allows for a member that responds late.
             assertThat(lease.remaining()).isGreaterThan(Duration.ofMillis(1_500));
             third.await(() -> third.messages().size() >= 2);
             assertThat(state.missed()).isEmpty();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
+/** Tests the renewal interval of a lease. */
 class KeptLeaseTest {
     @Test
     void aLeaseIsRenewedAfterAThirdOfItsTimeButAtLeastTwiceAMinute() {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every call and stream says who makes it, and goes on when a token ends. */
+/** Tests that every call and stream is authenticated, and continues when its token expires. */
 @Timeout(60)
 class LoginTest {
     private static final long SECOND = 1_000_000_000L;

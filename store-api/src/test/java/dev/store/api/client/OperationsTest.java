@@ -10,7 +10,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
-/** Numbers are given in order, and never further from the oldest under way than the members remember. */
+/** Tests that sequence numbers are assigned in order, and stay within the members' deduplication window. */
 class OperationsTest {
     private static final class Mutation implements Operations.Waiter {
         private final List<OperationId> numbers = new ArrayList<>();

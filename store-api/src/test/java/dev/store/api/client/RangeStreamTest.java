@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A streamed range gives every entry once, in order, at one revision, however often its streams break. */
+/**
+ * Tests that a streamed range delivers every entry once, in order and at one revision, however often its stream breaks.
+ */
 @Timeout(60)
 class RangeStreamTest {
     private final FakeStore store = new FakeStore();
@@ -120,7 +122,7 @@ class RangeStreamTest {
         assertThat(((StoreException) failure).code()).isEqualTo(ErrorCode.COMPACTED);
     }
 
-    /** The error may come while nobody waits for entries; it once looked like their end then. */
+    /** An error that arrives while no request is pending must not look like the end of the entries. */
     @Test
     void anErrorThatCameBetweenTwoCallsIsThrownByEveryLaterOne() {
         one.breakStreams(ErrorCode.COMPACTED);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** For each error code: what is sent again, and how often it then takes effect. */
+/** Tests, for each error code, which calls are retried and how often they take effect. */
 @Timeout(60)
 class RetrySafetyTest {
     private final FakeStore store = new FakeStore();
@@ -43,7 +43,10 @@ class RetrySafetyTest {
         two.close();
     }
 
-    /** Ends with the first member preferred, so that no attempt spends its time on dialing. */
+    /**
+     * Connects to both members in advance, so that no attempt spends its time on connecting. Leaves the first one
+     * preferred.
+     */
     private void connectToBoth() {
         client.kv().get("a").join();
         one.next(FakeMember.Fault.REFUSE, ErrorCode.OUTCOME_UNKNOWN);

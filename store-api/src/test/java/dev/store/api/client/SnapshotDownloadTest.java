@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A snapshot appears under its name only when it is whole. */
+/** Tests that a snapshot file appears only when it is complete and verified. */
 @Timeout(60)
 class SnapshotDownloadTest {
     @TempDir

@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
+/** Tests that the client accepts the same address syntax as the server and the command line. */
 class SpellingsTest {
-    /** The same table goes through contents, settings, options and the environment. */
+    /** The same table is used for configuration content, settings, options and environment variables. */
     @ParameterizedTest
     @CsvFileSource(files = "src/test/resources/spellings.txt", delimiter = '|', quoteCharacter = '`')
     void theClientReadsAddressesAsEverybodyDoes(String kind, String typed, String meaning) {

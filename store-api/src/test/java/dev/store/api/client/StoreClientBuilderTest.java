@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Settings are checked where they are given, with what was given and what is expected. */
+/** Tests that the builder validates settings immediately, and reports the given and the expected value. */
 class StoreClientBuilderTest {
     @Test
     void endpointsAreTakenWithSpacesAndOnce() {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A client encrypts its calls, knows the members by their certificates, and is known by its own. */
+/** Tests TLS in the client: encryption, verification of the members' certificates, and client certificates. */
 @Timeout(60)
 class TlsTest {
     @TempDir
@@ -113,7 +113,7 @@ class TlsTest {
 
             X509Bundle second = certificates.issue("second", "c");
             certificates.certificate(second, "own");
-            // The key is still that of the first: nothing may fail meanwhile.
+            // The key still belongs to the first certificate. No call may fail during the rotation.
             member.stop();
             member.startAgain();
             assertThat(client.kv().put("k", "v").join().revision()).isPositive();

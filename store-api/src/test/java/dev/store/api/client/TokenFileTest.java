@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests reading a token from a file. */
 class TokenFileTest {
     /** Opening a named pipe again would block until another writer comes. */
     @Test

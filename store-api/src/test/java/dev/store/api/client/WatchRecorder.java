@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Writes down what a watch tells, and checks what must always hold. */
+/** A watch listener that records its callbacks and checks the watch invariants. */
 final class WatchRecorder implements WatchListener {
     final List<String> told = new ArrayList<>();
     /** Values of the entries of the last snapshot. */
@@ -28,7 +28,7 @@ final class WatchRecorder implements WatchListener {
     private boolean partial;
 
     private synchronized void tell(String what) {
-        check(!closed, "nothing follows the end, but: " + what);
+        check(!closed, "no callback after onClosed, but got: " + what);
         told.add(what);
         notifyAll();
     }
@@ -109,7 +109,7 @@ final class WatchRecorder implements WatchListener {
         notifyAll();
     }
 
-    /** Waits until this holds, at most 60 s. */
+    /** Waits up to 60 s until the condition is true. */
     synchronized void await(BooleanSupplier condition) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (!condition.getAsBoolean()) {

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Ordered, unique and gap-free, over real sockets, with streams that break at random places; the seed is the name. */
+/**
+ * Tests that watches stay ordered, unique and gap-free when their streams break at random points. Each case is named by
+ * its seed.
+ */
 @Timeout(60)
 @Execution(ExecutionMode.CONCURRENT)
 class WatchResumeTest {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a watch does beside resuming: sharing a stream, slow listeners, compaction, and its end. */
+/** Tests watch behaviour other than resuming: shared streams, slow listeners, compaction and closing. */
 @Timeout(60)
 class WatchTest {
     private final FakeHistory history = new FakeHistory();
@@ -154,7 +154,7 @@ class WatchTest {
 
         assertThat(recorder.closed).isTrue();
         assertThat(recorder.cause).isNull();
-        // The member is told of it before the stream ends: the end of a stream overtakes what is on its way in it.
+        // Wait until the member has seen the cancellation, because closing a stream discards the messages in flight.
         while (first.cancels() == 0) {
             Thread.onSpinWait();
         }
@@ -233,7 +233,7 @@ class WatchTest {
             history.appendValue(big);
         }
 
-        // Its window, what the transport buffers, and what it was sent at once: far from all.
+        // At most the window, the transport's buffers and one burst have been sent, which is far from everything.
         assertThat(first.sent() - before).isLessThan(200);
         goOn.countDown();
         slow.awaitRevision(history.revision());

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the on-disk cache of configuration entries. */
 class ConfigCacheTest {
     private static final FileTime LONG_AGO = FileTime.fromMillis(1_000);
     private static final ConfigSubscription ENTRY = ConfigSubscription.newBuilder()
@@ -51,7 +52,7 @@ class ConfigCacheTest {
     @Test
     void anEntryLeavesTheFileOfItsNamesakeAloneAndSaysSo() throws Exception {
         cache().write(version(1, "lower"));
-        // What a file system without case shows under the other name.
+        // Simulate a case-insensitive file system, which shows the file under the other name.
         Files.move(folder.resolve("default/g/n.config"), folder.resolve("default/g/N.config"));
         ConfigName other = ConfigName.of("g/N");
         ConfigVersion upper = new ConfigVersion(

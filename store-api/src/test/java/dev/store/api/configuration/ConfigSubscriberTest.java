@@ -27,13 +27,14 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests how configuration subscriptions reconnect and close. */
 @Timeout(60)
 class ConfigSubscriberTest {
     private final BlockingQueue<ConfigSubscription> asked = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> ended = new LinkedBlockingQueue<>();
     private final BlockingQueue<Long> told = new LinkedBlockingQueue<>();
 
-    /** Each stream gives a version of its number. */
+    /** A fake service on which the n-th stream delivers version n. */
     private final class NumberedStreams extends ConfigGrpc.ConfigImplBase {
         private final AtomicInteger streams = new AtomicInteger();
 
@@ -91,7 +92,7 @@ class ConfigSubscriberTest {
         }
     }
 
-    /** Refuses what it is asked for. */
+    /** A fake service that rejects every subscription. */
     private static final class Refusing extends ConfigGrpc.ConfigImplBase {
         @Override
         public StreamObserver<ConfigSubscribeRequest> subscribe(StreamObserver<ConfigSubscribeResponse> out) {
@@ -109,7 +110,7 @@ class ConfigSubscriberTest {
         }
     }
 
-    /** Gives the code of each end. */
+    /** A listener that records the error code when the subscription closes. */
     private ConfigListener ends() {
         return new ConfigListener() {
             @Override

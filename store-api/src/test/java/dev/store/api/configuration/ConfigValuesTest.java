@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests JSON parsing and typed access to configuration values. */
 class ConfigValuesTest {
     private static ConfigValues of(ConfigType type, String content) {
         return ConfigValues.of(ConfigEntry.newBuilder()

@@ -9,8 +9,9 @@ import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
+/** Tests that configuration values accept the same syntax as the server's settings and the command line. */
 class SpellingsTest {
-    /** The same table goes through the Java client's addresses, settings, options and the environment. */
+    /** The same table is used for the Java client's addresses, settings, options and environment variables. */
     @ParameterizedTest
     @CsvFileSource(files = "src/test/resources/spellings.txt", delimiter = '|', quoteCharacter = '`')
     void contentsAreReadAsEverythingIs(String kind, String typed, String meaning) {

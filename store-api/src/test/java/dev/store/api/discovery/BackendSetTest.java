@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How calls are spread: pure, by seeds and a clock of its own. */
+/** Tests the load-balancing algorithms and outlier ejection, with fixed seeds and a fake clock. */
 class BackendSetTest {
     private long nowNanos = 1;
 
@@ -316,7 +316,7 @@ class BackendSetTest {
         assertThat(underWay.values()).allSatisfy(count -> assertThat(count).isLessThanOrEqualTo(32));
 
         called.forEach(backend -> set.end(backend, true, 1));
-        assertThat(set.begin("hot")).as("its home, which has room again").isSameAs(called.get(0));
+        assertThat(set.begin("hot")).as("its usual instance, which has capacity again").isSameAs(called.get(0));
         assertThat(set.begin("hot"))
                 .as("one of two calls is too much for one of four")
                 .isNotSameAs(called.get(0));

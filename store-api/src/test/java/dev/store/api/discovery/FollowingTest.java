@@ -22,12 +22,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests that a service watch reconnects transparently. */
 @Timeout(60)
 class FollowingTest {
     private final AtomicInteger streams = new AtomicInteger();
     private final BlockingQueue<String> told = new LinkedBlockingQueue<>();
 
-    /** Shows one instance, named after the number of the stream. */
+    /** A fake service that returns one instance, named after the number of the stream. */
     private final class NumberedStreams extends DiscoveryGrpc.DiscoveryImplBase {
         @Override
         public void watchServices(WatchServicesRequest request, StreamObserver<WatchServicesResponse> out) {

@@ -26,9 +26,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests the rollback of a registration that its caller has abandoned. */
 @Timeout(60)
 class GivenUpRegistrationTest {
-    /** Leaves it to the test to answer registrations, and finds nothing to remove. */
+    /** A fake service that lets the test respond to registrations, and finds nothing to deregister. */
     private static final class Slow extends DiscoveryGrpc.DiscoveryImplBase {
         private final BlockingQueue<Waiting> registrations = new LinkedBlockingQueue<>();
         private final BlockingQueue<OperationId> removals = new LinkedBlockingQueue<>();
@@ -85,7 +86,7 @@ class GivenUpRegistrationTest {
         CompletableFuture<Boolean> next = services.deregister("s", "h", "1");
         slow.registrations.take().fail(ErrorCode.PERMISSION_DENIED);
 
-        // One after the other: whatever follows from the refusal goes before the second.
+        // Calls for one instance are serialized, so any rollback of the rejected one precedes the second.
         assertThat(next.join()).isFalse();
         assertThat(services.deregister("s", "h", "1").join()).isFalse();
         assertThat(slow.removals).hasSize(2);

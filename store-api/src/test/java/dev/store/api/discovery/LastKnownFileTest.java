@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the on-disk cache of a service's state. */
 class LastKnownFileTest {
     private static final ServicePolicy POLICY =
             ServicePolicy.newBuilder().setDefaultVersion("1").build();

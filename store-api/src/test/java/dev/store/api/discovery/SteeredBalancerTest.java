@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Calls that this process makes by a balancer, under a traffic policy. */
+/** Tests calls through a {@link ServiceBalancer} with a traffic policy. */
 @Timeout(60)
 class SteeredBalancerTest {
     private SteeringMember member;
@@ -172,7 +172,7 @@ class SteeredBalancerTest {
                 .addRoutes(TrafficRoute.newBuilder()
                         .addTargets(TrafficTarget.newBuilder().setService("old-payments"))));
 
-        // No call fails on the way.
+        // No call fails during the switch.
         while (!versionCalled(payments, DescribedCall.UNKNOWN).equals("0")) {
             Thread.onSpinWait();
         }

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Calls of a gRPC channel under a traffic policy, at real servers. */
+/** Tests calls on a gRPC channel with a traffic policy, against real servers. */
 @Timeout(60)
 class SteeredChannelTest {
     private final List<Server> servers = new ArrayList<>();
@@ -53,7 +53,7 @@ class SteeredChannelTest {
     private StoreNameResolverProvider names;
     private final List<ManagedChannel> channels = new ArrayList<>();
 
-    /** Answers gets with its version, and puts never. */
+    /** A server that responds to gets with its version, and never responds to puts. */
     private final class Instance extends KVGrpc.KVImplBase {
         private final int version;
 
@@ -226,6 +226,6 @@ class SteeredChannelTest {
                 .addRoutes(TrafficRoute.newBuilder().addTargets(target("v3", 100))));
 
         assertThatThrownBy(() -> KVGrpc.newBlockingStub(payments.getChannel()).get(GetRequest.getDefaultInstance()))
-                .hasMessageContaining("payments subset v3: no instance");
+                .hasMessageContaining("payments subset v3: no available instance");
     }
 }

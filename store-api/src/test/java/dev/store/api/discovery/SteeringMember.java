@@ -24,7 +24,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A member that knows services {@code payments} and {@code old-payments}, and pushes the traffic policy of the first. */
+/**
+ * A fake member with the services {@code payments} and {@code old-payments}, which pushes the traffic policy of the
+ * first.
+ */
 final class SteeringMember implements AutoCloseable {
     private final List<InstanceState> instances = new ArrayList<>();
     private final List<StreamObserver<TrafficWatchResponse>> followers = new ArrayList<>();
@@ -32,7 +35,11 @@ final class SteeringMember implements AutoCloseable {
     private TrafficPolicy policy = TrafficPolicy.getDefaultInstance();
     private long revision = 5;
 
-    /** @param steers whether it is new enough to know of traffic policies */
+    /**
+     * Starts the member.
+     *
+     * @param steers whether it is new enough to support traffic policies
+     */
     SteeringMember(boolean steers) throws IOException {
         ServerBuilder<?> builder = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
                 .addService(new Services());

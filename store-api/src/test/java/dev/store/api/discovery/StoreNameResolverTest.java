@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a channel is told of a service: by a member that shows one state, and names that change behind its back. */
+/** Tests the name resolver's results with a fixed service state and changing DNS records. */
 @Timeout(60)
 class StoreNameResolverTest {
     private final BlockingQueue<List<String>> told = new LinkedBlockingQueue<>();
@@ -145,7 +145,7 @@ class StoreNameResolverTest {
 
     private List<String> next() throws InterruptedException {
         List<String> next = told.poll(20, TimeUnit.SECONDS);
-        return next == null ? List.of("nothing was told") : next;
+        return next == null ? List.of("no result") : next;
     }
 
     @Test

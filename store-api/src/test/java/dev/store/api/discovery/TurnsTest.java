@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
+/** Tests that calls with the same key are serialized. */
 class TurnsTest {
     private final Turns<String> turns = new Turns<>();
     private final List<String> made = new ArrayList<>();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/** Tests reading the properties that the build writes. */
 class BuildPropertiesTest {
     @Test
     void returnsWhatTheBuildWrote() {

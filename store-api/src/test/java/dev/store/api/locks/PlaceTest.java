@@ -21,6 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests the race between a lock grant and the removal of its queue entry. */
 @Timeout(60)
 class PlaceTest {
     /** Grants leases that outlive the test. */
@@ -35,7 +36,7 @@ class PlaceTest {
         }
     }
 
-    /** Whoever cancels may be held up between asking for the place to be taken out and the rest. */
+    /** The cancelling thread may be delayed between requesting the entry's removal and the rest of the cleanup. */
     @Test
     void grantThatComesWhileThePlaceIsGivenUpIsGivenBackByItsToken() throws IOException {
         Server member = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())

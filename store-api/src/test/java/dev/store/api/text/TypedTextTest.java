@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the parsers for durations, sizes, addresses, UTF-8 files and regular expressions. */
 class TypedTextTest {
     @ParameterizedTest
     @CsvSource({

@@ -8,6 +8,7 @@ import dev.store.api.v1.TrafficPolicy;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests that requests are normalized as in Envoy before routes are matched. */
 class RequestNormalizationTest {
     private static boolean matches(TrafficMatch.Builder match, DescribedCall call) {
         TrafficPolicy.Builder policy = TrafficPolicy.newBuilder().setService("shop");

@@ -23,6 +23,7 @@ import net.jqwik.api.Provide;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+/** Tests route matching, weighted targets, subsets and effective rules. */
 class RouteMatchingTest {
     private record Asked(String method, String host, String path, Map<String, String> headers) implements TrafficCall {
         @Override

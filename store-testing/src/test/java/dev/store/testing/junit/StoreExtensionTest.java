@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
+/** Tests the namespaces and clusters that the JUnit extension injects. */
 @StoreTest
 class StoreExtensionTest {
     private StoreClient fromSetUp;
