@@ -112,8 +112,8 @@ final class JavaClientExamples {
     private static void freshness(StoreClient store, long revision) {
         store.kv().get("a").join(); // linearizable
         store.kv().serializable().get("a").join(); // fast, never behind what this client has seen
-        store.kv().serializable().atLeast(revision).get("a").join(); // not behind what somebody else told
-        store.kv().get(Bytes.of("a"), revision).join(); // as it was then
+        store.kv().serializable().atLeast(revision).get("a").join(); // at least this revision
+        store.kv().get(Bytes.of("a"), revision).join(); // historical read
     }
 
     private static Watch watch(StoreClient store, Map<String, String> config) {
@@ -145,7 +145,7 @@ final class JavaClientExamples {
 
                     @Override
                     public void onClosed(@Nullable StoreException cause) {
-                        System.out.println("watch ended: " + cause);
+                        System.out.println("watch closed: " + cause);
                     }
                 });
     }
