@@ -142,7 +142,7 @@ final class Connection {
     }
 
     /**
-     * Completes a future on the application's executor, if there is one. A client thread takes over if that executor
+     * Completes a future on the application's executor, if there is one. A client thread does it if that executor
      * rejects the task or does not run it in time, because its threads may be blocked on this very future.
      */
     void complete(Runnable completion, long patienceNanos) {

@@ -316,7 +316,9 @@ class BackendSetTest {
         assertThat(underWay.values()).allSatisfy(count -> assertThat(count).isLessThanOrEqualTo(32));
 
         called.forEach(backend -> set.end(backend, true, 1));
-        assertThat(set.begin("hot")).as("its usual instance, which has capacity again").isSameAs(called.get(0));
+        assertThat(set.begin("hot"))
+                .as("its usual instance, which has capacity again")
+                .isSameAs(called.get(0));
         assertThat(set.begin("hot"))
                 .as("one of two calls is too much for one of four")
                 .isNotSameAs(called.get(0));

@@ -67,7 +67,7 @@ final class StoreLoadBalancer
     /**
      * Spring Cloud reports the success or failure of a call, but not its cancellation, for example by {@code Mono.timeout}. The
      * filters for {@code WebClient} make the call in a {@code flatMap} of this Mono, which passes a cancellation on even after this Mono
-     * has completed. For other callers, a timer ends the call.
+     * has completed. For other callers, a timer counts the call as failed.
      */
     @Override
     @SuppressWarnings("rawtypes")
