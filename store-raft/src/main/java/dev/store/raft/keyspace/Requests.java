@@ -12,10 +12,6 @@ import dev.store.api.v1.OperationId;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.Range;
 import dev.store.api.v1.ReadOptions;
-import dev.store.api.v1.WatchCreate;
-import dev.store.raft.watch.EventEncoding;
-import dev.store.raft.watch.WatchSpec;
-import java.time.Duration;
 import java.util.List;
 
 /**
@@ -239,49 +235,22 @@ public final class Requests {
         between("limit", limit, 0, Limits.PAGE_ENTRIES);
     }
 
-    /** What a watch in a namespace wants. */
-    public static WatchSpec watch(String namespace, WatchCreate create) {
-        KeyRange range = range(namespace, create.getKeys());
-        nonNegative("watch_id", create.getWatchId());
-        nonNegative("start_revision", create.getStartRevision());
-        if (create.getSnapshot() && create.getStartRevision() != 0) {
-            throw invalid("start_revision: " + create.getStartRevision() + " (expected: 0 together with snapshot)");
-        }
-        if (create.getNoPut() && create.getNoDelete()) {
-            throw invalid("no_delete: true (expected: false together with no_put, the watch would see nothing)");
-        }
-        if (create.getProgressIntervalMs() != 0) {
-            between(
-                    "progress_interval_ms",
-                    create.getProgressIntervalMs(),
-                    Limits.PROGRESS_INTERVAL_MIN.toMillis(),
-                    Limits.PROGRESS_INTERVAL_MAX.toMillis());
-        }
-        return new WatchSpec(
-                range,
-                create.getStartRevision(),
-                !create.getNoPut(),
-                !create.getNoDelete(),
-                create.getPrevious(),
-                create.getFragment(),
-                create.getSnapshot(),
-                Duration.ofMillis(create.getProgressIntervalMs()),
-                EventEncoding.STORE);
-    }
-
-    static void nonNegative(String field, long value) {
+    /** Checks that a field is 0 or greater. */
+    public static void nonNegative(String field, long value) {
         if (value < 0) {
             throw invalid(field + ": " + value + " (expected: at least 0)");
         }
     }
 
-    static void between(String field, long value, long min, long max) {
+    /** Checks that a field is within inclusive bounds. */
+    public static void between(String field, long value, long min, long max) {
         if (value < min || value > max) {
             throw invalid(field + ": " + value + " (expected: " + min + " to " + max + ")");
         }
     }
 
-    static StoreException invalid(String message) {
+    /** Creates an {@code INVALID_ARGUMENT} error. */
+    public static StoreException invalid(String message) {
         return new StoreException(ErrorCode.INVALID_ARGUMENT, message);
     }
 

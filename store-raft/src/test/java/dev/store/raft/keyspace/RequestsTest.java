@@ -23,7 +23,6 @@ import dev.store.api.v1.OperationId;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
-import dev.store.api.v1.WatchCreate;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -269,26 +268,5 @@ class RequestsTest {
 
     private static List<Long> ids(int count) {
         return LongStream.rangeClosed(1, count).boxed().toList();
-    }
-
-    @Test
-    void aWatchDoesNotContradictItself() {
-        accepted(() -> Requests.watch("n", watch().build()));
-        accepted(() -> Requests.watch("n", watch().setProgressIntervalMs(100).build()));
-        invalid(() -> Requests.watch("n", watch().setProgressIntervalMs(99).build()), "progress_interval_ms: 99");
-        invalid(() -> Requests.watch("n", watch().setStartRevision(-1).build()), "start_revision: -1");
-        invalid(
-                () -> Requests.watch(
-                        "n", watch().setSnapshot(true).setStartRevision(4).build()),
-                "start_revision: 4");
-        invalid(
-                () -> Requests.watch(
-                        "n", watch().setNoPut(true).setNoDelete(true).build()),
-                "no_delete: true");
-        invalid(() -> Requests.watch("n", watch().setWatchId(-2).build()), "watch_id: -2");
-    }
-
-    private static WatchCreate.Builder watch() {
-        return WatchCreate.newBuilder().setKeys(prefix("a"));
     }
 }

@@ -7,9 +7,9 @@ import dev.store.api.v1.WatchCreate;
 import dev.store.api.v1.WatchRequest;
 import dev.store.api.v1.WatchResponse;
 import dev.store.raft.Caller;
-import dev.store.raft.keyspace.Requests;
 import dev.store.raft.watch.WatchHub;
 import dev.store.raft.watch.WatchOutput;
+import dev.store.raft.watch.WatchRequests;
 import dev.store.raft.watch.WatchSpec;
 import dev.store.server.core.watch.OpenWatch;
 import dev.store.server.core.watch.WatchFrame;
@@ -95,7 +95,7 @@ final class WatchStream extends WatchPump<WatchRequest> {
             }
             limits.check(watches.size(), hub.size());
             Caller asking = caller.in(create.getNamespace());
-            WatchSpec spec = Requests.watch(asking.namespace(), create);
+            WatchSpec spec = WatchRequests.parse(asking.namespace(), create);
             limits.demand(asking, create.getKeys());
             return new Admitted(asking.namespace(), spec, limits.perNamespace().apply(asking.namespace()));
         } catch (StoreException e) {
