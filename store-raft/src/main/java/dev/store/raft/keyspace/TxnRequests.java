@@ -14,10 +14,12 @@ import java.util.List;
 public final class TxnRequests {
     private final TxnRules rules;
     private final boolean writes;
+    private final int maxOperations;
 
-    private TxnRequests(TxnRules rules, boolean writes) {
+    private TxnRequests(TxnRules rules, boolean writes, int maxOperations) {
         this.rules = rules;
         this.writes = writes;
+        this.maxOperations = maxOperations;
     }
 
     /**
@@ -41,7 +43,7 @@ public final class TxnRequests {
 
     private static boolean check(Txn txn, TxnRules rules, int maxOperations) {
         boolean writes = writes(txn);
-        new TxnRequests(rules, writes).checkLevel(txn, maxOperations, 1);
+        new TxnRequests(rules, writes, maxOperations).checkLevel(txn, maxOperations, 1);
         checkBranches(txn);
         return writes;
     }
@@ -68,8 +70,8 @@ public final class TxnRequests {
         if (size > budget) {
             throw new StoreException(
                     ErrorCode.TOO_LARGE,
-                    "txn: " + (Limits.TXN_OPERATIONS - budget + size) + " operations or compares (expected: at most "
-                            + Limits.TXN_OPERATIONS + " along any path)");
+                    "txn: " + (maxOperations - budget + size) + " operations or compares (expected: at most "
+                            + maxOperations + " along any path)");
         }
         txn.getComparesList().forEach(this::checkCompare);
         LockGuards.check(txn.getRequiredLocksList());

@@ -146,6 +146,15 @@ class RequestsTest {
         refused(() -> TxnRequests.check(nested), ErrorCode.TOO_LARGE, "txn: 129 operations");
     }
 
+    @Test
+    void aTransactionOverACustomLimitIsReportedWithThatLimit() {
+        accepted(() -> TxnRequests.check(puts(200), 200));
+        refused(
+                () -> TxnRequests.check(puts(201), 200),
+                ErrorCode.TOO_LARGE,
+                "txn: 201 operations or compares (expected: at most 200 along any path)");
+    }
+
     private static Txn puts(int count) {
         Txn.Builder txn = Txn.newBuilder();
         for (int i = 0; i < count; i++) {
