@@ -11,17 +11,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who asks. Made where a call comes in, and handed down as a value to all that is done for it: neither threads nor gRPC's
- * context keep it, as calls go on in other threads.
+ * The identity and context of the client or internal job that makes a request. It is created where the request arrives,
+ * and passed down explicitly. It is not kept in a thread local or in gRPC's context, because a request continues on
+ * other threads.
  *
- * @param principal who it is, as proven to this member; empty for anonymous
- * @param credential number of the token that proved it, if that can be revoked, see {@link
- *     dev.store.raft.access.Credential}; 0 for none
- * @param address IP address that the call comes from; empty if there is none, as for a job of a member
- * @param via interface that the call came through, such as {@value #STORE}; empty for a job of a member
- * @param namespace a valid name: what the call is about lies there
- * @param operation makes a change that is sent again take effect once; null if the caller named none
- * @param trace the span of the call; null if it is not traced
+ * @param principal the name that this member authenticated; empty for an anonymous caller
+ * @param credential the id of the revocable token that the caller authenticated with (see
+ *     {@link dev.store.raft.access.Credential}); 0 for none
+ * @param address the IP address of the client; empty if there is none, as for an internal job
+ * @param via the interface that received the request, such as {@value #STORE}; empty for an internal job
+ * @param namespace the validated name of the namespace that the request applies to
+ * @param operation the idempotency key that makes a retried write take effect once; null if the caller gave none
+ * @param trace the span of the request; null if it is not traced
  * @param proof mapped roles and expiry of the JWT or certificate that the caller authenticated with
  * @param route method and path of the HTTP request for which the call is made; empty for a gRPC client
  */
@@ -35,10 +36,10 @@ public record Caller(
         @Nullable TraceContext trace,
         Proof proof,
         String route) {
-    /** Store's own interface. */
+    /** The name of Store's native interface. */
     public static final String STORE = "store.v1";
 
-    /** etcd's interface, over gRPC and as JSON. */
+    /** The name of the etcd interface, both gRPC and JSON. */
     public static final String ETCD = "etcd";
 
     /** A caller that presented neither a JWT nor a certificate. */
@@ -53,20 +54,20 @@ public record Caller(
         this(principal, credential, address, via, namespace, operation, trace, Proof.NONE, "");
     }
 
-    /** Who calls from an address without saying more. */
+    /** Returns an unauthenticated caller in the default namespace. */
     public static Caller anonymous(String address, String via) {
         return new Caller("", 0, address, via, ScopedKey.DEFAULT_NAMESPACE, null, null);
     }
 
-    /** A member itself, for one of its jobs. */
+    /** Returns the caller for one of a member's internal jobs, such as {@code system:lease}. */
     public static Caller job(String name) {
         return new Caller("system:" + name, 0, "", "", ScopedKey.DEFAULT_NAMESPACE, null, null);
     }
 
     /**
-     * The same caller, in a namespace.
+     * Returns a copy in another namespace.
      *
-     * @param name empty for the default one; anything but a name fails
+     * @param name a valid namespace name, or empty for the default namespace; any other value throws
      */
     public Caller in(String name) {
         String valid = Requests.namespace(name);
@@ -75,41 +76,41 @@ public record Caller(
                 : new Caller(principal, credential, address, via, valid, operation, trace, proof, route);
     }
 
-    /** The same call, made by somebody who has proved who it is. */
+    /** Returns a copy that is authenticated as a principal by the credential with the given id. */
     public Caller as(String name, long provedBy) {
         return as(name, provedBy, Proof.NONE);
     }
 
-    /** The same call, made by a caller that authenticated with a JWT or a certificate. */
+    /** Returns a copy that is authenticated with a JWT or a certificate. */
     public Caller as(String name, long provedBy, Proof other) {
         return new Caller(name, provedBy, address, via, namespace, operation, trace, other, route);
     }
 
-    /** The same call, made by a protocol adapter for an HTTP request. */
+    /** Returns a copy for a call that a protocol adapter makes on behalf of an HTTP request. */
     public Caller through(String otherVia, String otherRoute) {
         return new Caller(principal, credential, address, otherVia, namespace, operation, trace, proof, otherRoute);
     }
 
-    /** The same call, as part of a span; null for none. */
+    /** Returns a copy that belongs to a trace span, or to none if the span is null. */
     public Caller tracedBy(@Nullable TraceContext span) {
         return Objects.equals(span, trace)
                 ? this
                 : new Caller(principal, credential, address, via, namespace, operation, span, proof, route);
     }
 
-    /** The same caller, with another change to be made once; null for one that may be made again. */
+    /** Returns a copy with another operation id. With null, a retried write may be applied twice. */
     public Caller with(@Nullable OperationId other) {
         return Objects.equals(other, operation)
                 ? this
                 : new Caller(principal, credential, address, via, namespace, other, trace, proof, route);
     }
 
-    /** The interface as records name it: empty for Store's own. */
+    /** The interface name to store in records: empty for Store's native interface. */
     public String recordedVia() {
         return via.equals(STORE) ? "" : via;
     }
 
-    /** Who asks, as the leader is told with a change of members or of leadership. */
+    /** The caller's identity, as sent to the leader with a membership change or a leadership transfer. */
     public Asker asker() {
         return Asker.newBuilder()
                 .setPrincipal(principal)
@@ -119,8 +120,8 @@ public record Caller(
     }
 
     /**
-     * Begins a command of this caller: the only place where one is begun. What is usual is left out, as each byte is written
-     * by every member. Fails if the operation is none.
+     * Starts a command on behalf of this caller. This is the only place that creates commands. Default values are
+     * omitted, because every member writes each byte to its log. Throws if the operation id is invalid.
      */
     public Command.Builder command() {
         Command.Builder command = Command.newBuilder().setPrincipal(principal);

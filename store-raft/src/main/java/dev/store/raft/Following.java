@@ -3,16 +3,18 @@ package dev.store.raft;
 import java.util.List;
 
 /**
- * How a member follows its leader, at one moment: what the others need to know before they give that leader up.
+ * A member's status as a follower at one moment. The other members read it before they conclude that the leader has
+ * failed.
  *
- * @param member its name
- * @param term the latest term that it knows of
- * @param leader the leader that it follows in that term; empty if it knows none, leads itself, or campaigns
- * @param silentMs milliseconds since it heard that leader; 0 while a request of the leader is being worked on, and where
- *     there is no such leader
- * @param lastTerm term of the last entry of its log; 0 if the log is empty
- * @param lastIndex index of that entry; -1 if the log is empty
- * @param mayStartEmpty the founding members that, as far as this member knows, can keep their id with an empty data directory
+ * @param member the member's name
+ * @param term its current term
+ * @param leader the leader that it follows in that term; empty if it knows no leader, is the leader, or is a candidate
+ * @param silentMs milliseconds since it last heard from that leader; 0 while it processes a request from the leader,
+ *     and if it follows no leader
+ * @param lastTerm the term of its last log entry; 0 if the log is empty
+ * @param lastIndex the index of that entry; -1 if the log is empty
+ * @param mayStartEmpty the founding members that, as far as this member knows, can keep their id with an empty data
+ *     directory
  */
 public record Following(
         String member,

@@ -12,50 +12,54 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What members ask of each other. A replica implements it for itself; the edge implements it over gRPC for the others,
- * so that a follower forwards by making the very same call on another object.
+ * The RPCs between members. A replica implements them locally, and the server implements them over gRPC for remote
+ * members. A follower therefore forwards a request by making the same call on another object.
  *
- * <p>All futures fail with {@link dev.store.api.error.StoreException}. The calls that need the leader fail with
- * {@code NO_LEADER} where the member is not the leader: they are never forwarded twice.
+ * <p>All futures fail with {@link dev.store.api.error.StoreException}. A leader-only call fails with {@code NO_LEADER}
+ * on a member that is not the leader, so a request is never forwarded twice.
  */
 public interface MemberCalls {
     /** Leader only: proposes a command and completes with its result once this leader has applied it. */
     CompletableFuture<CommandResult> propose(Command command);
 
     /**
-     * Leader only: completes with a log index after proof that this member led when the asker said how it stands. A
-     * reader that has applied this index sees every write that was acknowledged before.
+     * Leader only: completes with a read index, after a quorum has confirmed that this member was the leader when the
+     * requester sampled its term. A reader that has applied this index sees every write that was acknowledged before
+     * then.
      *
-     * @param asker the member that asks, as it stands at a moment after its readers came
+     * @param asker the requesting member and its term, sampled after its reads arrived
      */
     CompletableFuture<Long> readIndex(Standing asker);
 
-    /** Any member: how it stands, at a moment after the call. */
+    /** Any member: returns its current term, sampled after the call arrived. */
     CompletableFuture<Standing> standing();
 
-    /** Any member: how it follows its leader, at a moment after the call. */
+    /** Any member: returns its follower status, sampled after the call arrived. */
     CompletableFuture<Following> following();
 
     /** Leader only: renews leases of a namespace. */
     CompletableFuture<KeepAliveReply> keepAlive(String namespace, List<Long> leaseIds);
 
-    /** Leader only: how long a lease still lives. */
+    /** Leader only: returns the remaining TTL of a lease. */
     CompletableFuture<TimeToLiveReply> timeToLive(String namespace, long leaseId);
 
-    /** Leader only: changes the membership, and completes when the new configuration is in force. */
+    /** Leader only: changes the membership, and completes when the new configuration is in effect. */
     CompletableFuture<Void> changeMembership(MembershipChange change);
 
-    /** Leader only: hands leadership to the named voter, or the best one if empty; completes with its name. */
+    /**
+     * Leader only: transfers leadership to the named voter, or to the best one if the name is empty. Completes with the
+     * new leader's name.
+     */
     CompletableFuture<String> transferLeadership(Asker asker, String name);
 
-    /** The same for a caller who is not named. */
+    /** Transfers leadership on behalf of an unidentified caller. */
     default CompletableFuture<String> transferLeadership(String name) {
         return transferLeadership(Asker.getDefaultInstance(), name);
     }
 
-    /** Any member: its state and figures. */
+    /** Any member: returns its status and statistics. */
     CompletableFuture<StatusResponse> status();
 
-    /** Any member: rolling hashes of its recent applied states. */
+    /** Any member: returns the rolling state hashes at recently applied indexes. */
     CompletableFuture<StateHashes> stateHashes();
 }

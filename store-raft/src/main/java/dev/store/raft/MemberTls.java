@@ -4,43 +4,46 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** How members encrypt what they send each other, and know each other. Implemented by the edge. */
+/** The mutual TLS configuration for connections between members. The server implements it. */
 public interface MemberTls {
-    /** Whether this member dials others with TLS. */
+    /** Whether this member uses TLS for outgoing connections. */
     boolean dials();
 
-    /** Whether others may come without. */
+    /** Whether this member also accepts plaintext connections. */
     boolean takesPlain();
 
-    /** Rises with each change of certificates: sessions of before must not be taken up again. */
+    /**
+     * A counter that rises whenever the certificates change. TLS sessions of an earlier generation must not be resumed.
+     */
     long generation();
 
-    /** Shows the certificate that this member has at the moment. */
+    /** The key manager that presents this member's current certificate. */
     X509ExtendedKeyManager key();
 
-    /** Believes members only, on either side of a connection. */
+    /** The trust manager that accepts only member certificates, on both the client and the server side. */
     X509ExtendedTrustManager members();
 
     /**
-     * Notes a connection that somebody else has opened, before its handshake.
+     * Registers an incoming connection before its handshake.
      *
-     * @param from where it comes from, for people
-     * @param end ends it: there may be too many handshakes under way, or its certificate is revoked later
+     * @param from the remote address, for log messages
+     * @param end closes the connection; called if too many handshakes are in flight, or if its certificate is revoked
+     *     later
      */
     Connection begins(String from, Runnable end);
 
-    /** Has connections that were dialed before made anew once the certificate of another member is revoked. */
+    /** Registers a callback that reopens existing outgoing connections when another member's certificate is revoked. */
     void whenRevoked(Runnable redial);
 
-    /** What becomes of a connection; each is told of it once. */
+    /** Receives the lifecycle events of one connection. Each method is called at most once. */
     interface Connection {
-        /** Its handshake has succeeded. */
+        /** The handshake succeeded. */
         void established(SSLSession session);
 
-        /** Its handshake has failed. */
+        /** The handshake failed. */
         void refused(Throwable cause);
 
-        /** It has ended, whatever came before. */
+        /** The connection was closed, whatever the outcome of the handshake. */
         void ended();
     }
 }

@@ -2,15 +2,15 @@ package dev.store.raft;
 
 import org.jspecify.annotations.Nullable;
 
-/** Reaches other members. Implemented by the edge. */
+/** Provides RPC clients for the other members. The server implements it. */
 public interface Members {
     /** Error detail that marks a call as refused by a member that enforces access control, and therefore has state. */
     String UNKNOWN_CALLER = "unknown_caller";
 
     /**
-     * The calls of the member that listens at an endpoint. Returns at once; a member that cannot be reached shows in the
-     * calls' results ({@code UNREACHABLE} if the call was surely not received, {@code OUTCOME_UNKNOWN} if a proposal may
-     * have been).
+     * Returns the client for the member at an endpoint, without blocking. If the member is unreachable, the calls fail:
+     * with {@code UNREACHABLE} if the call was certainly not received, and with {@code OUTCOME_UNKNOWN} if a proposal
+     * may have been.
      *
      * @param clientEndpoint host:port of the member's gRPC port
      */
@@ -19,7 +19,7 @@ public interface Members {
     /** Drops the connection to an endpoint, so that the next call connects at once and not after a backoff. */
     default void disconnect(String clientEndpoint) {}
 
-    /** How connections between members are encrypted; null if they are not. */
+    /** The TLS configuration for connections between members; null if they use plaintext. */
     default @Nullable MemberTls tls() {
         return null;
     }

@@ -3,12 +3,17 @@ package dev.store.raft;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Makes daemon threads of one name, with numbers from 1, so that a thread dump tells what each is for. */
+/**
+ * A thread factory for daemon threads that are named with a prefix and a number from 1, so that a thread dump shows
+ * their purpose.
+ */
 public final class NamedThreads implements ThreadFactory {
     private final String name;
     private final AtomicInteger number = new AtomicInteger();
 
-    /** @param name what all names begin with, without the number */
+    /**
+     * @param name the prefix of the thread names
+     */
     public NamedThreads(String name) {
         this.name = name;
     }

@@ -4,11 +4,11 @@ import java.net.InetSocketAddress;
 import java.util.Objects;
 
 /**
- * Who a member is and where it is reached.
+ * The name and the addresses of a member.
  *
- * @param name unique name of the member, 1 to 63 characters of a-z, 0-9 and '-'
- * @param raftEndpoint host:port for the other members
- * @param clientEndpoint host:port for clients and for calls between members
+ * @param name the member's unique name, 1 to 63 characters of a-z, 0-9 and '-'
+ * @param raftEndpoint host:port for Raft traffic from the other members
+ * @param clientEndpoint host:port for clients and for RPCs between members
  */
 public record PeerAddress(String name, String raftEndpoint, String clientEndpoint) {
     public PeerAddress {
@@ -21,7 +21,7 @@ public record PeerAddress(String name, String raftEndpoint, String clientEndpoin
         requireEndpoint("client endpoint", clientEndpoint);
     }
 
-    /** The address that a well-formed endpoint names; its host is looked up. */
+    /** Resolves a well-formed {@code host:port} endpoint. This may perform a DNS lookup. */
     public static InetSocketAddress socket(String endpoint) {
         int colon = endpoint.lastIndexOf(':');
         return new InetSocketAddress(endpoint.substring(0, colon), Integer.parseInt(endpoint.substring(colon + 1)));

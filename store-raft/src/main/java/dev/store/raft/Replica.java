@@ -26,85 +26,103 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of the replicated keyspace: the only door between the edge and the state.
+ * One member's replica of the keyspace. It is the only interface between the server and the replicated state.
  *
- * <p>Every call may be made on any member; calls that need the leader are forwarded to it through {@link Members}.
- * Nothing here blocks but what is said to read files. All futures fail with {@link dev.store.api.error.StoreException} and may be completed on internal
- * threads, where callers must not block.
+ * <p>Any member accepts any call. Calls that need the leader are forwarded to it through {@link Members}. No method
+ * blocks unless its comment says that it reads files. All futures fail with {@link dev.store.api.error.StoreException}.
+ * They may be completed on internal threads, so their callbacks must not block.
  */
 public interface Replica extends AutoCloseable {
-    /** Who this member is, who leads, and what has been reached; never blocking, but too much for every answer. */
+    /**
+     * Returns this member's identity, leader and progress. It never blocks, but is too expensive to call for every
+     * response.
+     */
     ReplicaInfo info();
 
-    /** The present term: what changes in the headers of answers beside the revision. Cheaper still than {@link #info()}. */
+    /** The current Raft term, for response headers. Cheaper than {@link #info()}. */
     long term();
 
     /** Whether this member is the leader at the moment. As cheap as {@link #term()}. */
     boolean isLeader();
 
     /**
-     * The cluster that this member's state belongs to, as far as it was restored; fails with {@code NOT_READY} while a
-     * restored one has not begun.
+     * The incarnation of the cluster, which changes when it is restored from a snapshot. Fails with {@code NOT_READY}
+     * until a restored cluster has committed its first entry.
      */
     ClusterIncarnation incarnation();
 
-    /** Who may do what, by what this member has applied; fails with {@code NOT_READY} while there is no state. */
+    /**
+     * The RBAC state (users, roles and tokens) that this member has applied. Fails with {@code NOT_READY} while no
+     * state is open.
+     */
     AccessTable access();
 
-    /** The highest {@link dev.store.raft.keyspace.FeatureLevel} that all members are known to know. */
+    /** The highest {@link dev.store.raft.keyspace.FeatureLevel} that all members are known to support. */
     int featureLevel();
 
     /**
-     * Has each command pass a check before it is proposed here, also those of members' own jobs; a check that fails is its answer.
-     * Commands that other members have taken, and pass on, are not checked again. To be called before calls come.
+     * Registers an admission check that runs before a command is proposed on this member, including the commands of
+     * internal jobs. If the check fails, the proposal fails with the same error. Commands that another member has
+     * admitted and forwarded are not checked again. Call this before serving.
      *
-     * @param check null if a command passes at once
+     * @param check returns null if the command is admitted immediately
      */
     default void guard(Function<Command, @Nullable CompletableFuture<Void>> check) {}
 
     /** Registers the listener for commands proposed here that access control denied in observe mode. Call it before serving. */
     default void onObservedDenial(BiConsumer<Command, Failure> listener) {}
 
-    /** Has somebody told of the changes of traced callers that are proposed here. To be called before calls come. */
+    /**
+     * Registers the listener for the timings of traced writes that are proposed on this member. Call this before
+     * serving.
+     */
     default void trace(TracedChanges observer) {}
 
     /**
-     * Has a validated command applied, and completes with its result. After {@code OUTCOME_UNKNOWN} the command may have
-     * been applied or may still be; with an operation id it can safely be sent again.
+     * Proposes a validated command, and completes with its result once it is applied. After {@code OUTCOME_UNKNOWN},
+     * the command may have been applied or may still be. A command with an operation id is idempotent and can be
+     * retried safely.
      */
     CompletableFuture<CommandResult> propose(Command command);
 
     /**
-     * The same; looks no longer than this for a leader, so that a caller who does not wait longer is told that there was none.
+     * Proposes a command, and waits at most {@code atMost} for a leader. A caller with a short deadline thus gets
+     * {@code NO_LEADER} instead of a timeout.
      */
     default CompletableFuture<CommandResult> propose(Command command, Duration atMost) {
         return propose(command);
     }
 
     /**
-     * Opens a view of the keyspace that is as fresh as the options demand. The caller closes the view.
+     * Opens a view of the keyspace with the consistency that the options require. The caller must close the view.
      *
-     * @param timeout longest wait for a leader or a revision
+     * @param timeout the longest wait for a leader or a revision
      */
     default CompletableFuture<KeyspaceView> read(ReadOptions options, Duration timeout) {
         return fresh(options, timeout).thenApply(revision -> view());
     }
 
     /**
-     * Completes, with the revision that this member then shows, once it is as fresh as the options demand. What is read of
-     * this member from then on is so too.
+     * A read barrier: completes with this member's revision once its state has the consistency that the options
+     * require. Every later read on this member has that consistency too.
      *
-     * @param timeout longest wait for a leader or a revision
+     * @param timeout the longest wait for a leader or a revision
      */
     CompletableFuture<Long> fresh(ReadOptions options, Duration timeout);
 
-    /** Opens a view of what this member shows now; it may have to read files. The caller closes the view. */
+    /** Opens a view of this member's current state. Reading from it may read files. The caller must close the view. */
     KeyspaceView view();
 
-    /** The newest record of one scoped key: what a {@link #view} shows of it, for less; it may have to read a file. */
+    /**
+     * Returns the latest record of one scoped key. The result is the same as from a {@link #view}, but cheaper. It may
+     * read a file.
+     */
     Keyspace.Newest newest(ByteString scopedKey);
 
-    /** The same once this member is {@link #fresh}; on whichever thread finds that out, so not for an event loop to ask. */
+    /**
+     * Returns the latest record of a key after the {@link #fresh} barrier. The read runs on the thread that completes
+     * the barrier, so do not call this from an event loop.
+     */
     default CompletableFuture<Keyspace.Newest> newest(ByteString scopedKey, ReadOptions options, Duration timeout) {
         return fresh(options, timeout).thenApply(revision -> newest(scopedKey));
     }
@@ -112,16 +130,16 @@ public interface Replica extends AutoCloseable {
     /** Renews leases of a namespace. */
     CompletableFuture<KeepAliveReply> keepAlive(String namespace, List<Long> leaseIds);
 
-    /** How long a lease still lives, as the leader knows it. */
+    /** Returns the remaining TTL of a lease, according to the leader. */
     CompletableFuture<TimeToLiveReply> timeToLive(String namespace, long leaseId);
 
     /**
-     * The leases that this member has applied, of all namespaces, in order of id; cheap and never blocking. After
-     * {@link #read} has completed they are as fresh as its options demanded.
+     * The leases of all namespaces that this member has applied, ordered by id. It is cheap and never blocks. After
+     * {@link #read} has completed, the list has the consistency that the read required.
      */
     List<LeaseState> leases();
 
-    /** One of {@link #leases}. */
+    /** Returns the lease with the given id from {@link #leases}. */
     default Optional<LeaseState> lease(long leaseId) {
         return leases().stream().filter(lease -> lease.id() == leaseId).findFirst();
     }
@@ -135,63 +153,67 @@ public interface Replica extends AutoCloseable {
     /** Changes the membership. */
     CompletableFuture<Void> changeMembership(MembershipChange change);
 
-    /** The same; looks no longer than this for a leader. */
+    /** Changes the membership, and waits at most {@code atMost} for a leader. */
     default CompletableFuture<Void> changeMembership(MembershipChange change, Duration atMost) {
         return changeMembership(change);
     }
 
-    /** Hands leadership to the named voter, or to the best one if the name is empty; completes with its name. */
+    /**
+     * Transfers leadership to the named voter, or to the best one if the name is empty. Completes with the new leader's
+     * name.
+     */
     CompletableFuture<String> transferLeadership(Asker asker, String name);
 
-    /** The same; looks no longer than this for a leader. */
+    /** Transfers leadership, and waits at most {@code atMost} for a leader. */
     default CompletableFuture<String> transferLeadership(Asker asker, String name, Duration atMost) {
         return transferLeadership(asker, name);
     }
 
-    /** The same for a caller who is not named. */
+    /** Transfers leadership on behalf of an unidentified caller. */
     default CompletableFuture<String> transferLeadership(String name) {
         return transferLeadership(Asker.getDefaultInstance(), name);
     }
 
     /**
-     * Past changes that this member has applied. The calls of the answer fail with {@code NOT_READY} while there is no
-     * state.
+     * The history of changes that this member has applied. Its methods fail with {@code NOT_READY} while no state is
+     * open.
      */
     History history();
 
-    /** Completes when forgotten versions up to this revision are removed from this member's files. */
+    /** Completes when the compacted versions up to this revision have been removed from this member's files. */
     CompletableFuture<Void> awaitPhysicalCompaction(long revision);
 
     /**
      * Writes a consistent copy of this member's state into one file.
      *
-     * @return figures of the copy
+     * @return the size and position of the copy
      */
     CompletableFuture<SnapshotFile> writeSnapshot(Path file);
 
-    /** Whether the disk of this member has so little room that nothing more is stored while it leads. */
+    /** Whether this member's disk is so full that, as the leader, it rejects writes that add data. */
     boolean isDiskFull();
 
-    /** Feeds watchers. */
+    /** The hub that delivers changes to watchers. */
     WatchHub watchHub();
 
-    /** This member's own side of the calls between members, for the edge to serve. */
+    /** This member's implementation of the RPCs between members, which the server exposes over gRPC. */
     MemberCalls localCalls();
 
     /**
-     * Hands leadership over if this member leads and another voter can lead, before the end; waits for that at most 3 s.
-     * Calls that come meanwhile go to the new leader. {@link #close} does it where it was not tried yet.
+     * Prepares for shutdown by transferring leadership, if this member is the leader and another voter can lead. Waits
+     * at most 3 s. Calls that arrive meanwhile go to the new leader. {@link #close} does this unless it was already
+     * tried.
      *
-     * @param patience less than these 3 s, for who has less time to stop
+     * @param patience a shorter timeout, for a caller that has less than 3 s to shut down
      */
     void handOver(Duration patience);
 
-    /** The same with all of the 3 s. */
+    /** Transfers leadership before shutdown, with the full timeout of 3 s. */
     default void handOver() {
         handOver(Duration.ofSeconds(3));
     }
 
-    /** Hands leadership over if this member leads, stops taking part, and closes the storage. */
+    /** Transfers leadership if this member is the leader, stops participating in Raft, and closes the storage. */
     @Override
     void close();
 }

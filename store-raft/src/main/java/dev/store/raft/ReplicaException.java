@@ -3,7 +3,10 @@ package dev.store.raft;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** A replica cannot start, or a snapshot cannot be restored; the message says why and what to do, to the operator. */
+/**
+ * Thrown when a replica cannot start or a snapshot cannot be restored. The message tells the operator why, and what to
+ * do.
+ */
 public final class ReplicaException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -22,7 +25,7 @@ public final class ReplicaException extends RuntimeException {
         this.retryable = retryable;
     }
 
-    /** A failure with no sign that the data is damaged or belongs to someone else, such as too many open files. */
+    /** A failure with no sign that the data is damaged or belongs to another member, such as too many open files. */
     public static ReplicaException retryable(String message, @Nullable Throwable cause) {
         return new ReplicaException(message, cause, true);
     }
@@ -32,12 +35,12 @@ public final class ReplicaException extends RuntimeException {
         return retryable;
     }
 
-    /** What went wrong, for a message: the cause of a failure that has passed through futures. */
+    /** Describes a failure for a message, after unwrapping any {@link CompletionException}. */
     public static String describe(@Nullable Throwable failure) {
         Throwable cause = failure;
         while (cause instanceof CompletionException && cause.getCause() != null) {
             cause = cause.getCause();
         }
-        return cause == null ? "Ratis refused" : cause.getClass().getSimpleName() + ": " + cause.getMessage();
+        return cause == null ? "Ratis rejected the request" : cause.getClass().getSimpleName() + ": " + cause.getMessage();
     }
 }

@@ -5,20 +5,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A glance at a replica.
+ * A replica's identity, role and progress at one moment.
  *
- * @param clusterId id for response headers
- * @param memberId id for response headers
+ * @param clusterId the cluster id for response headers
+ * @param memberId the member id for response headers
  * @param name this member's name
- * @param role its present role
- * @param term its present term
- * @param leader name of the known leader, or null
- * @param revision last revision applied
- * @param appliedIndex last log index applied
- * @param committedIndex last log index known to be committed
- * @param ready whether a leader is known and this member keeps up with it: it has applied an entry of the present term,
- *     and is not behind for more than a second
- * @param members the members of the present configuration, in order of name
+ * @param role its current role
+ * @param term its current term
+ * @param leader the name of the known leader, or null
+ * @param revision the last applied revision
+ * @param appliedIndex the last applied log index
+ * @param committedIndex the last log index that is known to be committed
+ * @param ready whether a leader is known and this member keeps up with it: it has applied an entry of the current term,
+ *     and lags by no more than a second
+ * @param members the members of the current configuration, ordered by name
  */
 public record ReplicaInfo(
         long clusterId,
@@ -42,7 +42,7 @@ public record ReplicaInfo(
         return members.stream().allMatch(MemberAddress::learner);
     }
 
-    /** host:port under which others are to reach this member; empty if the configuration does not know it. */
+    /** The Raft address (host:port) that this member advertises; empty if the member is not in the configuration. */
     public String raftEndpoint() {
         return members.stream()
                 .filter(member -> member.name().equals(name))
@@ -51,7 +51,7 @@ public record ReplicaInfo(
                 .orElse("");
     }
 
-    /** What an operator types, with the endpoints of a member, to have this node added. */
+    /** The command that an operator runs against an existing member to add this node. */
     public String joinCommand() {
         return members.stream()
                 .filter(member -> member.name().equals(name))
@@ -62,13 +62,13 @@ public record ReplicaInfo(
     }
 
     /**
-     * Where a member is reached.
+     * The identity and addresses of a member.
      *
-     * @param id id for response headers
-     * @param name unique name
+     * @param id the member id for response headers
+     * @param name the unique name
      * @param clientEndpoint host:port for clients
      * @param raftEndpoint host:port for other members
-     * @param learner whether it has no vote
+     * @param learner whether it is a learner (a non-voting member)
      */
     public record MemberAddress(long id, String name, String clientEndpoint, String raftEndpoint, boolean learner) {}
 }

@@ -8,16 +8,16 @@ import java.util.Objects;
 import java.util.UUID;
 
 /**
- * Everything that a replica must be told to start.
+ * The configuration of a replica.
  *
  * @param self this member
- * @param groupId id of the Raft group; the same on all members
- * @param initialMembers the members with which a new cluster starts, this one among them; empty for a member that joins
- *     an existing cluster. Looked at only while the data folder is new
- * @param place what it takes up on this machine
- * @param timings how fast failures are noticed
- * @param storage sizes of the log and of snapshots
- * @param batching how proposals are packed
+ * @param groupId the id of the Raft group; the same on all members
+ * @param initialMembers the founding members of a new cluster, including this one; empty for a member that joins an
+ *     existing cluster. Used only while the data directory is new
+ * @param place the data directory and the listen address
+ * @param timings the election and proposal timeouts
+ * @param storage the sizes that control the log and snapshots
+ * @param batching how proposals are batched into log entries
  */
 public record ReplicaOptions(
         PeerAddress self,
@@ -41,7 +41,7 @@ public record ReplicaOptions(
         }
     }
 
-    /** Options with the defaults for a network with little delay. */
+    /** Returns options with the defaults for a low-latency network. */
     public static ReplicaOptions of(PeerAddress self, UUID groupId, List<PeerAddress> initialMembers, Path dataFolder) {
         return new ReplicaOptions(
                 self,
@@ -53,22 +53,22 @@ public record ReplicaOptions(
                 Batching.DEFAULT);
     }
 
-    /** Where everything is kept. */
+    /** The data directory. */
     public Path dataFolder() {
         return place.dataFolder();
     }
 
-    /** The group id of a cluster that is known by name; the same name gives the same id on all members. */
+    /** Derives the Raft group id from a cluster name. The same name gives the same id on all members. */
     public static UUID groupIdOf(String clusterName) {
         return UUID.nameUUIDFromBytes(("store.dev/cluster/" + clusterName).getBytes(StandardCharsets.UTF_8));
     }
 
     /**
-     * What a member takes up on its machine.
+     * The local resources of a member.
      *
-     * @param dataFolder where everything is kept
-     * @param raftListen host:port that the Raft port is opened on; others may reach it by another one, {@link
-     *     PeerAddress#raftEndpoint}
+     * @param dataFolder the data directory
+     * @param raftListen the host:port that the Raft port binds to; it may differ from the advertised
+     *     {@link PeerAddress#raftEndpoint}
      */
     public record Place(Path dataFolder, String raftListen) {
         public Place {
@@ -78,11 +78,11 @@ public record ReplicaOptions(
     }
 
     /**
-     * How fast failures are noticed.
+     * The timeouts that detect failures.
      *
-     * @param electionMin shortest silence of a leader after which a follower campaigns; heartbeats come twice as often
-     * @param electionMax longest such silence
-     * @param proposalTimeout how long a proposal may be under way before its outcome is given up as unknown
+     * @param electionMin the minimum election timeout; the heartbeat interval is half of it
+     * @param electionMax the maximum election timeout
+     * @param proposalTimeout how long a proposal may be in flight before it fails with an unknown outcome
      */
     public record Timings(Duration electionMin, Duration electionMax, Duration proposalTimeout) {
         public static final Timings DEFAULT =
@@ -91,7 +91,7 @@ public record ReplicaOptions(
         public Timings {
             if (electionMin.toMillis() < 50 || electionMax.compareTo(electionMin) <= 0) {
                 throw new IllegalArgumentException("election timeouts: " + electionMin.toMillis() + " to "
-                        + electionMax.toMillis() + " ms (expected: at least 50 ms, and the second greater)");
+                        + electionMax.toMillis() + " ms (expected: a minimum of at least 50 ms, and a maximum above the minimum)");
             }
             if (proposalTimeout.compareTo(electionMax) <= 0) {
                 throw new IllegalArgumentException("proposal timeout: " + proposalTimeout.toMillis()
@@ -101,14 +101,14 @@ public record ReplicaOptions(
     }
 
     /**
-     * Sizes of the log and of snapshots.
+     * The sizes that control the log and snapshots.
      *
-     * @param segmentBytes size of one file of the log
-     * @param snapshotAfterLogBytes a snapshot is taken when this much was written to the log since the last one
+     * @param segmentBytes the size of one log segment file
+     * @param snapshotAfterLogBytes a snapshot is taken when this many bytes were written to the log since the last one
      * @param snapshotAfter a snapshot is taken after this time if anything was written since the last one
-     * @param logEntriesKept entries kept below the newest snapshot, so that a member that was away for a moment is
-     *     brought back from the log
-     * @param logBytesKept most bytes of them
+     * @param logEntriesKept the number of entries retained before the latest snapshot, so that a member that was
+     *     briefly offline can catch up from the log
+     * @param logBytesKept the maximum size of those entries
      */
     public record Storage(
             long segmentBytes,
@@ -127,23 +127,26 @@ public record ReplicaOptions(
             }
         }
 
-        /** Keeps as many bytes as by default. */
+        /** Uses the default for {@code logBytesKept}. */
         public Storage(long segmentBytes, long snapshotAfterLogBytes, Duration snapshotAfter, long logEntriesKept) {
             this(segmentBytes, snapshotAfterLogBytes, snapshotAfter, logEntriesKept, DEFAULT.logBytesKept());
         }
     }
 
     /**
-     * How proposals are packed into entries of the log.
+     * How proposals are batched into log entries.
      *
-     * @param maxInFlight entries that may be under way at the same time
-     * @param maxOperations most commands in one entry
-     * @param maxBytes most bytes in one entry, unless a single command is larger
-     * @param queueOperations most commands that wait
-     * @param queueBytes most bytes that wait
+     * @param maxInFlight the maximum number of entries in flight
+     * @param maxOperations the maximum number of commands in one entry
+     * @param maxBytes the maximum size of one entry, unless a single command is larger
+     * @param queueOperations the maximum number of queued commands
+     * @param queueBytes the maximum size of the queued commands
      */
     public record Batching(int maxInFlight, int maxOperations, int maxBytes, int queueOperations, long queueBytes) {
-        /** One at a time: what comes meanwhile makes the next entry larger, and an entry costs more than what is in it. */
+        /**
+         * One entry in flight at a time. Commands that arrive meanwhile go into the next entry, which is efficient
+         * because the fixed cost of an entry exceeds the cost of its commands.
+         */
         public static final Batching DEFAULT = new Batching(1, 1_000, 512 << 10, 50_000, 64L << 20);
 
         public Batching {

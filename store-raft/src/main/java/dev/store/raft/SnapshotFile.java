@@ -4,11 +4,11 @@ import dev.store.raft.keyspace.LogPosition;
 import java.nio.file.Path;
 
 /**
- * A copy of a member's state in one file.
+ * Describes a snapshot file, which holds a copy of a member's state.
  *
- * @param file where it is
+ * @param file its path
  * @param bytes its size
- * @param applied log position of the copied state
- * @param revision revision of the copied state
+ * @param applied the log position of the copied state
+ * @param revision the revision of the copied state
  */
 public record SnapshotFile(Path file, long bytes, LogPosition applied, long revision) {}

@@ -1,12 +1,12 @@
 package dev.store.raft;
 
 /**
- * How a member stands at one moment: what it says of itself in the election of leaders.
+ * A member's current Raft term at one moment. A leader uses it to confirm its leadership for a read.
  *
- * <p>A member moves to a higher term before it votes in it, so one that is in a term has helped nobody to lead in a later
- * one yet.
+ * <p>A member advances to a higher term before it votes in that term. So a member that is still in a term has not
+ * helped to elect a leader of any later term.
  *
- * @param member its name
- * @param term the latest term that it knows of
+ * @param member the member's name
+ * @param term its current term
  */
 public record Standing(String member, long term) {}

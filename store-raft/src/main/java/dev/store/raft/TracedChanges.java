@@ -2,23 +2,23 @@ package dev.store.raft;
 
 import dev.store.raft.v1.TraceContext;
 
-/** Is told where the time of changes went whose callers are traced. */
+/** A listener that receives the timings of traced writes. */
 @FunctionalInterface
 public interface TracedChanges {
     /**
-     * A change was applied by this member, which led. Called on the apply thread: it must not block.
+     * Called when this member has applied a write as the leader. It runs on the apply thread and must not block.
      *
-     * @param caller the span that it belongs to
+     * @param caller the span that the write belongs to
      */
     void applied(TraceContext caller, Steps steps);
 
     /**
-     * When each step of a change began or ended, as {@link System#nanoTime}.
+     * The timestamps of the stages of a write, from {@link System#nanoTime}.
      *
-     * @param queuedAt it began to wait for an entry of the log
-     * @param submittedAt its entry went to the log, here and on other members
-     * @param committedAt a majority had it, and applying it began
-     * @param appliedAt it had taken effect here
+     * @param queuedAt when it was queued for a log entry
+     * @param submittedAt when its entry was submitted to Raft for appending and replication
+     * @param committedAt when a majority had the entry and apply began
+     * @param appliedAt when it had been applied on this member
      */
     record Steps(long queuedAt, long submittedAt, long committedAt, long appliedAt) {}
 }

@@ -17,17 +17,18 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Users, roles and tokens as they are at one place of the log. Changed by making another one; only the credentials are shared by
- * all, as there may be a hundred thousand of them: who is found there has proved who it is, and its rights are those of the table.
+ * The RBAC state (mode, users, roles and tokens) at one log position. It is immutable: a change creates a new table.
+ * Only the credentials are mutable and shared by all tables, because there may be a hundred thousand of them. The
+ * credentials authenticate a caller, and the table then decides its permissions.
  */
 public final class AccessTable {
-    /** The user that a caller is who proves nothing. */
+    /** The user name of an unauthenticated caller. */
     public static final String ANONYMOUS = "anonymous";
 
-    /** What the principal of a token begins with. */
+    /** The prefix of principals that are service tokens. */
     public static final String TOKEN_PREFIX = "token:";
 
-    /** What the principals of members' own jobs begin with. */
+    /** The prefix of principals that are internal jobs of members. */
     public static final String SYSTEM_PREFIX = "system:";
 
     /** The prefix of principals that an identity provider authenticated: {@code idp:PROVIDER:SUBJECT}. They have no stored record. */
@@ -53,13 +54,13 @@ public final class AccessTable {
         this.credentials = credentials;
     }
 
-    /** A table without anybody, where rights are not enforced. */
+    /** Returns a table with no users, roles or tokens, and with access control off. */
     public static AccessTable empty() {
         return new AccessTable(
                 AccessMode.ACCESS_MODE_OFF, new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new Credentials());
     }
 
-    /** Whether rights are enforced. */
+    /** The enforcement mode of access control. */
     public AccessMode mode() {
         return mode;
     }
@@ -74,37 +75,37 @@ public final class AccessTable {
         return roles;
     }
 
-    /** Tokens of services by name. */
+    /** Service tokens by name. */
     public SortedMap<String, AccessTokenRecord> tokens() {
         return tokens;
     }
 
-    /** What callers prove themselves with; changes with the log. */
+    /** The credentials that callers authenticate with. They are mutable, and change as the log is applied. */
     public Credentials credentials() {
         return credentials;
     }
 
-    /** The same with another mode. */
+    /** Returns a copy with another mode. */
     public AccessTable with(AccessMode other) {
         return new AccessTable(other, users, roles, tokens, credentials);
     }
 
-    /** The same with a user, or without it. */
+    /** Returns a copy with a user set, or removed if it is null. */
     public AccessTable withUser(String name, @Nullable AccessUserRecord user) {
         return new AccessTable(mode, with(users, name, user), roles, tokens, credentials);
     }
 
-    /** The same with a role, or without it. */
+    /** Returns a copy with a role set, or removed if it is null. */
     public AccessTable withRole(String name, @Nullable AccessRoleRecord role) {
         return new AccessTable(mode, users, with(roles, name, role), tokens, credentials);
     }
 
-    /** The same with a token, or without it. */
+    /** Returns a copy with a token set, or removed if it is null. */
     public AccessTable withToken(String name, @Nullable AccessTokenRecord token) {
         return new AccessTable(mode, users, roles, with(tokens, name, token), credentials);
     }
 
-    /** What a principal may do by its roles, whether they are enforced or not. */
+    /** The permissions that a principal has through its roles, whether they are enforced or not. */
     public Rights rights(String principal) {
         if (principal.startsWith(SYSTEM_PREFIX)) {
             return Rights.ALL;
@@ -115,7 +116,7 @@ public final class AccessTable {
         Rights known = rights.get(principal);
         if (known == null) {
             known = new Rights(principal, grants(rolesOf(principal)));
-            // Callers name only principals that have proved to exist, so there are no more than in the table.
+            // Only authenticated principals are looked up, so this cache is no larger than the table.
             rights.put(principal, known);
         }
         return known;
@@ -137,7 +138,7 @@ public final class AccessTable {
         return proof.note().isEmpty() ? held : held.withNote(proof.note());
     }
 
-    /** What a caller may do in the current mode. */
+    /** The effective permissions of a caller: all permissions unless access control is enforced. */
     public Rights inForce(Caller caller) {
         return mode == AccessMode.ACCESS_MODE_ENFORCE ? rights(caller) : Rights.ALL;
     }
@@ -147,12 +148,12 @@ public final class AccessTable {
         return caller.principal().startsWith(PROVIDER_PREFIX) ? caller.proof().roles() : rolesOf(caller.principal());
     }
 
-    /** What a principal may do here and now. */
+    /** The effective permissions of a principal: all permissions unless access control is enforced. */
     public Rights inForce(String principal) {
         return mode == AccessMode.ACCESS_MODE_ENFORCE ? rights(principal) : Rights.ALL;
     }
 
-    /** Names of the roles of a principal, in order. */
+    /** The names of a principal's roles, sorted. */
     public List<String> rolesOf(String principal) {
         if (principal.startsWith(TOKEN_PREFIX)) {
             AccessTokenRecord token = tokens.get(principal.substring(TOKEN_PREFIX.length()));

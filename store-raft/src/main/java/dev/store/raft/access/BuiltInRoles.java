@@ -9,15 +9,18 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The roles that each cluster has. They are a part of the rules: what they allow may change with a feature level only. */
+/**
+ * The RBAC roles that every cluster has. Apply depends on them, so their permissions may change only with a new feature
+ * level.
+ */
 public final class BuiltInRoles {
-    /** Sees keys, services, configuration and locks, of all namespaces. */
+    /** May read keys, services, configuration and locks in all namespaces. */
     public static final String READER = "reader";
 
-    /** Changes them too. */
+    /** May read and write keys, services, configuration and locks in all namespaces. */
     public static final String WRITER = "writer";
 
-    /** Looks after the cluster, and after how data is kept. */
+    /** May administer the cluster, and may read and manage data (such as its retention), but not write it. */
     public static final String OPERATOR = "operator";
 
     /** May do everything. */
@@ -36,7 +39,7 @@ public final class BuiltInRoles {
 
     private BuiltInRoles() {}
 
-    /** Their grants by name. */
+    /** The grants of each built-in role, by role name. */
     public static SortedMap<String, List<Grant>> all() {
         return ROLES;
     }

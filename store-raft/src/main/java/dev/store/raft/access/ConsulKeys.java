@@ -23,7 +23,10 @@ public final class ConsulKeys {
 
     private ConsulKeys() {}
 
-    /** The names whose permissions decide about a span: the key itself if the span holds only its companion keys. */
+    /**
+     * Returns the names whose permissions apply to a range: the key itself if the range holds only that key's companion
+     * keys.
+     */
     public static NameSpan governing(NameSpan names) {
         ByteString from = names.from();
         for (int at = from.size() - MARK.size(); at > 0; at--) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** All stored credentials by id. Only the apply thread adds and removes them; any thread may read. */
 public final class Credentials {
-    /** The time of use is no more exact than this, so that concurrent calls rarely write it. */
+    /** The resolution of the last-used time. It is coarse so that concurrent calls rarely write the time. */
     private static final long USE_RESOLUTION_MS = 10;
 
     private final ConcurrentSkipListMap<Long, Entry> all = new ConcurrentSkipListMap<>();
@@ -48,7 +48,9 @@ public final class Credentials {
         return found == null ? null : found.credential;
     }
 
-    /** Whether a principal may still use a credential at a time. Also notes the use, for {@link #lastUsedMs}. */
+    /**
+     * Whether a principal may still use a credential at the given time. Also records the use, for {@link #lastUsedMs}.
+     */
     public boolean isValid(long id, String principal, long nowMs) {
         Entry found = all.get(id);
         if (found == null || !found.credential.principal().equals(principal) || found.credential.isExpired(nowMs)) {

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The right to something that is about to be done.
+ * A permission that an operation requires.
  *
- * @param anyOf actions of which one must be allowed
- * @param namespace where the names are; means nothing for the cluster and for access
- * @param names all of these must be allowed
+ * @param anyOf the actions, at least one of which must be allowed
+ * @param namespace the namespace of the names; ignored for the kinds cluster and access
+ * @param names the names, all of which must be allowed
  */
 public record Demand(List<AccessAction> anyOf, AccessKind kind, String namespace, NameSpan names) {
     private static final List<AccessAction> READ = List.of(AccessAction.ACCESS_ACTION_READ);
@@ -21,33 +21,41 @@ public record Demand(List<AccessAction> anyOf, AccessKind kind, String namespace
     private static final List<AccessAction> ANY = List.of(
             AccessAction.ACCESS_ACTION_WRITE, AccessAction.ACCESS_ACTION_READ, AccessAction.ACCESS_ACTION_MANAGE);
 
-    /** To read names. The permission to read a key applies to its {@linkplain ConsulKeys companion keys}. */
+    /**
+     * Requires read permission on names. The permission to read a key applies to its {@linkplain ConsulKeys companion
+     * keys}.
+     */
     public static Demand read(AccessKind kind, String namespace, NameSpan names) {
         return new Demand(
                 READ, kind, namespace, kind == AccessKind.ACCESS_KIND_KEYS ? ConsulKeys.governing(names) : names);
     }
 
-    /** To change names. */
+    /** Requires write permission on names. */
     public static Demand write(AccessKind kind, String namespace, NameSpan names) {
         return new Demand(WRITE, kind, namespace, names);
     }
 
-    /** To say how names are kept. */
+    /** Requires manage permission on names, which controls how they are stored. */
     public static Demand manage(AccessKind kind, String namespace, NameSpan names) {
         return new Demand(MANAGE, kind, namespace, names);
     }
 
-    /** To know of names what everybody may know who can do anything with them. */
+    /**
+     * Requires any one of read, write and manage on names. It protects information that every user of those names may
+     * see.
+     */
     public static Demand any(AccessKind kind, String namespace, NameSpan names) {
         return new Demand(ANY, kind, namespace, names);
     }
 
-    /** To something of the cluster, or of access, which have no names. */
+    /** Requires an action on the kind cluster or access. These kinds have no names. */
     public static Demand of(AccessKind kind, AccessAction action) {
         return new Demand(List.of(action), kind, "", NameSpan.ALL);
     }
 
-    /** What is missing where it is not allowed, in words. */
+    /**
+     * Describes this permission for a denial. Apply stores that text in the replicated state, so it must not change.
+     */
     String text() {
         String action = word(anyOf.get(0).name());
         String what = word(kind.name());

@@ -5,18 +5,18 @@ import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.Grant;
 
 /**
- * A grant of one of somebody's roles.
+ * A grant that a principal holds through one of its roles.
  *
- * @param role name of the role
- * @param grant as it was given
- * @param names what its names are
+ * @param role the name of the role
+ * @param grant the grant as stored in the role
+ * @param names the range of names that the grant covers
  */
 public record HeldGrant(String role, Grant grant, NameSpan names) {
     HeldGrant(String role, Grant grant) {
         this(role, grant, grant.hasNames() ? NameSpan.of(grant.getNames()) : NameSpan.ALL);
     }
 
-    /** Whether it allows an action at all with names of a kind in a namespace. */
+    /** Whether the grant allows an action on at least some names of a kind in a namespace. */
     boolean isAbout(AccessAction action, AccessKind kind, String namespace) {
         return grant.getKind() == kind && grant.getActionsList().contains(action) && covers(kind, namespace);
     }

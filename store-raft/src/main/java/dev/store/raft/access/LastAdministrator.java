@@ -8,15 +8,19 @@ import dev.store.raft.v1.Command;
 /**
  * Decides whether a change of users, roles, tokens or the mode would lock every administrator out. Deterministic.
  *
- * <p>The replicated state cannot show whether anyone holds a certificate or a JWT for a user without a password. So an administrator
- * counts only if it has a password, is a token that never expires, or has just authenticated by certificate or JWT to make this change.
+ * <p>The replicated state cannot show whether a certificate or a JWT exists for a user without a password. So an
+ * administrator counts only if it has a password, is a token that never expires, or has just authenticated by
+ * certificate or JWT to make this change.
  */
 public final class LastAdministrator {
     private static final Demand ADMINISTER = Demand.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_WRITE);
 
     private LastAdministrator() {}
 
-    /** Whether a command locks out. In a cluster that already has no such administrator, the steps of a recovery must still pass. */
+    /**
+     * Whether a command would lock every administrator out. In a cluster that already has no such administrator, the
+     * steps of a recovery must still be allowed.
+     */
     public static boolean isLostBy(Command command, AccessTable before, AccessTable after) {
         if (after.mode() != AccessMode.ACCESS_MODE_ENFORCE || exists(after, command)) {
             return false;

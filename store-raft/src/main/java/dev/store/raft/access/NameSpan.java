@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The half-open interval of names {@code from <= name < to}, in the order of unsigned bytes.
+ * The half-open range of names {@code from <= name < to}, compared as unsigned bytes.
  *
  * @param to null for no upper bound
  */
@@ -18,17 +18,17 @@ public record NameSpan(ByteString from, @Nullable ByteString to) {
     static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
 
-    /** One name. */
+    /** The range that holds exactly one name. */
     public static NameSpan of(ByteString name) {
         return new NameSpan(name, name.concat(ZERO));
     }
 
-    /** One name. */
+    /** The range that holds exactly one name. */
     public static NameSpan of(String name) {
         return of(ByteString.copyFromUtf8(name));
     }
 
-    /** All names that begin with some bytes. */
+    /** The range of all names with a prefix. */
     public static NameSpan prefix(ByteString prefix) {
         for (int i = prefix.size() - 1; i >= 0; i--) {
             int last = prefix.byteAt(i) & 0xff;
@@ -40,7 +40,7 @@ public record NameSpan(ByteString from, @Nullable ByteString to) {
         return new NameSpan(prefix, null);
     }
 
-    /** What a request selects; all names if it selects nothing. */
+    /** The range that a request's selector describes; all names if the selector is not set. */
     public static NameSpan of(KeySelector names) {
         return switch (names.getKindCase()) {
             case KEY -> of(names.getKey());
@@ -55,17 +55,17 @@ public record NameSpan(ByteString from, @Nullable ByteString to) {
         };
     }
 
-    /** Whether all names of another one lie in it. */
+    /** Whether this range contains all names of another range. */
     public boolean contains(NameSpan other) {
         return ORDER.compare(from, other.from) <= 0 && reaches(other.to);
     }
 
-    /** Whether a name lies in it. */
+    /** Whether this range contains a name. */
     public boolean contains(ByteString name) {
         return ORDER.compare(from, name) <= 0 && (to == null || ORDER.compare(name, to) < 0);
     }
 
-    /** Whether a name lies in both. */
+    /** Whether the two ranges have a name in common. */
     public boolean overlaps(NameSpan other) {
         return (other.to == null || ORDER.compare(from, other.to) < 0)
                 && (to == null || ORDER.compare(other.from, to) < 0);
@@ -75,7 +75,7 @@ public record NameSpan(ByteString from, @Nullable ByteString to) {
         return to == null || (end != null && ORDER.compare(end, to) <= 0);
     }
 
-    /** Whether all its names lie in some of the others. */
+    /** Whether the union of the other ranges contains this range. */
     boolean isCoveredBy(List<NameSpan> others) {
         List<NameSpan> ordered = others.stream()
                 .sorted(Comparator.comparing(NameSpan::from, ORDER))

@@ -23,7 +23,7 @@ public record Owner(String principal, List<String> roles) {
         roles = List.copyOf(roles);
     }
 
-    /** A principal with the roles behind its permissions. */
+    /** Creates the owner for a principal, with the roles that its permissions come from. */
     public static Owner of(String principal, Rights rights) {
         return new Owner(
                 principal,

@@ -3,11 +3,13 @@ package dev.store.raft.access;
 import java.util.List;
 
 /**
- * What authentication found out about a caller besides its name.
+ * The attributes, other than its name, that authentication established for a caller.
  *
- * @param roles the roles that an identity provider's rules gave the caller, sorted; empty for users and tokens, whose roles are stored
+ * @param roles the roles that an identity provider's rules gave the caller, sorted; empty for users and tokens, whose
+ *     roles are stored
  * @param expiresAtMs when the JWT or certificate expires, in ms since 1970; 0 if the caller presented neither
- * @param note why the caller is anonymous although it presented a certificate, for the text of a denial; otherwise empty
+ * @param note why the caller is anonymous although it presented a certificate, for the text of a denial; otherwise
+ *     empty
  */
 public record Proof(List<String> roles, long expiresAtMs, String note) {
     /** For a caller that presented nothing, or a stored token. */

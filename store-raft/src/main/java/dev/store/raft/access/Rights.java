@@ -8,9 +8,13 @@ import dev.store.api.v1.AccessKind;
 import java.util.List;
 import java.util.Map;
 
-/** What one principal may do. */
+/**
+ * The permissions of one principal, with the methods that authorize an operation against them.
+ *
+ * <p>Apply stores the texts of denials in the replicated state, so they must not change.
+ */
 public final class Rights {
-    /** Those of members themselves, and of everybody where rights are not enforced. */
+    /** All permissions. Internal jobs have them, and so does every caller while access control is not enforced. */
     public static final Rights ALL = new Rights("", List.of(), true);
 
     private final String principal;
@@ -46,7 +50,7 @@ public final class Rights {
         return grants;
     }
 
-    /** A copy for one thread and one request, which remembers whether any permission was demanded of it. */
+    /** Returns a copy for one thread and one request, which records whether any permission was checked. */
     public Rights forOneRequest() {
         Rights copy = new Rights(principal, grants, all);
         copy.note = note;
@@ -54,7 +58,10 @@ public final class Rights {
         return copy;
     }
 
-    /** Declares that the request deliberately needs no permission, as a login or a question about oneself does. */
+    /**
+     * Declares that the request deliberately needs no permission, such as a login or a query for the caller's own
+     * identity.
+     */
     public void demandNothing() {
         markChecked();
     }
@@ -76,7 +83,7 @@ public final class Rights {
         }
     }
 
-    /** Whether something is allowed. */
+    /** Whether the required permission is granted. */
     public boolean allows(Demand demand) {
         if (all) {
             return true;
@@ -91,7 +98,7 @@ public final class Rights {
         return !deciding(demand).isEmpty();
     }
 
-    /** Fails with {@code PERMISSION_DENIED} if something is not allowed. */
+    /** Fails with {@code PERMISSION_DENIED} unless the required permission is granted. */
     public void demand(Demand demand) {
         markChecked();
         if (!allows(demand)) {
@@ -99,7 +106,7 @@ public final class Rights {
         }
     }
 
-    /** The grants that allow something together; none if it is not allowed. */
+    /** The grants that together give the required permission; empty if it is not granted. */
     public List<HeldGrant> deciding(Demand demand) {
         for (AccessAction action : demand.anyOf()) {
             List<HeldGrant> about = grants.stream()
@@ -121,7 +128,7 @@ public final class Rights {
         return List.of();
     }
 
-    /** Whether an action is allowed with some name of a kind in a namespace, whichever. */
+    /** Whether an action is allowed on at least one name of a kind in a namespace. */
     public boolean allowsSome(AccessAction action, AccessKind kind, String namespace) {
         return all || grants.stream().anyMatch(grant -> grant.isAbout(action, kind, namespace));
     }
@@ -135,7 +142,7 @@ public final class Rights {
         }
     }
 
-    /** Fails unless anything is allowed at all. */
+    /** Fails unless the principal has at least one grant. */
     public void demandAny() {
         markChecked();
         if (!all && grants.isEmpty()) {
@@ -143,7 +150,10 @@ public final class Rights {
         }
     }
 
-    /** Fails unless something in a namespace may be seen or changed that may end with a lease. */
+    /**
+     * Fails unless the principal may read or write some keys, services or locks in a namespace. These can be attached
+     * to leases.
+     */
     public void demandLeasesShown(String namespace) {
         markChecked();
         if (!allowsSome(AccessAction.ACCESS_ACTION_READ, AccessKind.ACCESS_KIND_KEYS, namespace)
@@ -153,7 +163,10 @@ public final class Rights {
         }
     }
 
-    /** Fails unless something can be changed in a namespace that may end with a lease. */
+    /**
+     * Fails unless the principal may write some keys, services or locks in a namespace. These can be attached to
+     * leases.
+     */
     public void demandLeases(String namespace) {
         markChecked();
         AccessAction write = AccessAction.ACCESS_ACTION_WRITE;

@@ -1,4 +1,7 @@
-/** Who may do what: a pure function of the replicated records, the same on all members. */
+/**
+ * The model of role-based access control (RBAC): users, roles, tokens and permissions. Authorization is a pure function
+ * of the replicated records, so it gives the same result on all members.
+ */
 @NullMarked
 package dev.store.raft.access;
 

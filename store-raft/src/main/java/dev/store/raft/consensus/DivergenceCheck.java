@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares this member's rolling hashes with the others'. Where a majority of the voters agrees on another hash at the
- * same index, this member has computed something else from the same log: it takes itself out instead of serving it.
+ * Detects that this member's state has diverged, by comparing its rolling state hashes with those of the other voters.
+ * If a majority of the voters agree on a different hash at the same index, this member has computed a different state
+ * from the same log. It then shuts down instead of serving that state.
  */
 final class DivergenceCheck {
     private static final Logger LOG = LoggerFactory.getLogger(DivergenceCheck.class);
@@ -33,10 +34,13 @@ final class DivergenceCheck {
         this.core = core;
     }
 
-    /** A hash on which most voters agree and which is not ours. */
+    /** A log index at which a majority of the voters agree on a hash that differs from this member's. */
     record Difference(long index, long ours, long theirs, int voters) {}
 
-    /** Asks the voters; called every few seconds. What does not answer in time is left out. */
+    /**
+     * Fetches and compares the voters' hashes; called every few seconds. A voter that does not respond in time is
+     * ignored.
+     */
     void look() {
         Collection<RaftPeer> voters = core.raft().division().getRaftConf().getCurrentPeers();
         List<CompletableFuture<StateHashes>> answers = voters.stream()
@@ -82,16 +86,19 @@ final class DivergenceCheck {
         try {
             DataFolder.markDiverged(core.options().dataFolder(), figures);
         } catch (IOException e) {
-            LOG.error("the mark {} could not be written", DataFolder.DIVERGED, e);
+            LOG.error("cannot write the marker file {}", DataFolder.DIVERGED, e);
         }
         core.fatal(
                 "the state of member \"" + core.options().self().name() + "\" differs from the others': " + figures
-                        + ". Remove the member from the cluster, empty its data folder "
+                        + ". Remove the member from the cluster, empty its data directory "
                         + core.options().dataFolder() + ", and add it again",
                 null);
     }
 
-    /** Where a majority of all voters agrees on a hash that is not ours, at the newest such index; null if nowhere. */
+    /**
+     * Returns the latest index at which a majority of all voters agree on a hash other than this member's; null if
+     * there is none.
+     */
     static @Nullable Difference difference(List<IndexHash> ours, List<StateHashes> others, int allVoters) {
         Map<Long, Long> mine = new HashMap<>();
         ours.forEach(hash -> mine.put(hash.index(), hash.hash()));

@@ -16,15 +16,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A note in the data folder of the entry that is being applied. An entry that ends the process does so again at each start, on
- * every member; the note lets the next start name it, and whoever runs the cluster have all members step over it.
+ * Records the entry that is being applied in a marker file in the data directory, to diagnose crash loops. An entry
+ * that crashes the process does so again at each start, on every member. The marker lets the next start name that
+ * entry, so that the operator can make all members skip it.
  *
- * <p>An entry is named by its index and its time stamp, so that no entry of another log is ever meant.
+ * <p>An entry is identified by its index and its timestamp, so that an entry of a different log never matches.
  */
 public final class EntryUnderWay implements EntryGuard {
     private static final Logger LOG = LoggerFactory.getLogger(EntryUnderWay.class);
 
-    /** Larger commands are not shown: they would hide the rest of the log. */
+    /** Larger commands are not printed, because they would flood the log output. */
     private static final int SHOWN_BYTES = 400;
 
     private static final int SHOWN_COMMANDS = 3;
@@ -35,7 +36,8 @@ public final class EntryUnderWay implements EntryGuard {
     private final Consumer<String> warnings;
     private final ByteBuffer note = ByteBuffer.allocateDirect(3 * Long.BYTES);
 
-    // All of the apply thread, which opens the file with the first entry: the data folder is this process' own by then.
+    // Only the apply thread uses these fields. It opens the file at the first entry, when this process has locked the
+    // data directory.
     private boolean opened;
     private @Nullable FileChannel file;
     private long endedAt = NONE;
@@ -43,10 +45,10 @@ public final class EntryUnderWay implements EntryGuard {
     private long ends;
 
     /**
-     * Makes the guard of a member.
+     * Creates the guard for a member.
      *
-     * @param path where the note is kept
-     * @param steppedOver name of an entry whose commands are left out, or nothing
+     * @param path the marker file
+     * @param steppedOver the name of an entry whose commands are skipped, or empty
      */
     public EntryUnderWay(Path path, String steppedOver) {
         this(path, steppedOver, LOG::warn);
@@ -58,7 +60,7 @@ public final class EntryUnderWay implements EntryGuard {
         this.warnings = warnings;
     }
 
-    /** How an entry is named, here and in {@code raft.step-over}. */
+    /** The name of an entry, as used in log messages and in {@code raft.step-over}. */
     static String name(LogPosition position, LogBatch entry) {
         return position.index() + "@" + entry.getWallTimeMs();
     }
@@ -70,15 +72,16 @@ public final class EntryUnderWay implements EntryGuard {
         }
         if (!steppedOver.isEmpty() && steppedOver.equals(name(position, entry))) {
             warnings.accept(
-                    "log entry " + steppedOver + " is stepped over, as raft.step-over says: " + describe(entry));
+                    "log entry " + steppedOver + " is skipped because of raft.step-over: " + describe(entry));
             return false;
         }
         boolean again = position.index() == endedAt && entry.getWallTimeMs() == endedAtStamp;
         if (again) {
             warnings.accept(
-                    "applying log entry " + name(position, entry) + " again, during which this process ended "
+                    "applying log entry " + name(position, entry) + " again; this process crashed while applying it "
                             + (ends == 1 ? "last time" : "the last " + ends + " times") + ": " + describe(entry)
-                            + "; if it ends once more, see \"Crash loop on a bad log entry\" in docs/operations/troubleshooting.md");
+                            + "; if it crashes again, see \"Crash loop on a bad log entry\" in"
+                                    + " docs/operations/troubleshooting.md");
         }
         write(position.index(), entry.getWallTimeMs(), again ? ends + 1 : 1);
         return true;
@@ -104,7 +107,7 @@ public final class EntryUnderWay implements EntryGuard {
                 : kind + " " + command.toString().replaceAll("\\s+", " ").strip();
     }
 
-    // Only a help: a member that cannot keep its note applies entries all the same.
+    // The marker is only a diagnostic aid. A member that cannot write it still applies entries.
 
     private void open() {
         opened = true;
@@ -116,7 +119,7 @@ public final class EntryUnderWay implements EntryGuard {
                 ends = note.getLong(2 * Long.BYTES);
             }
         } catch (IOException e) {
-            LOG.warn("{} cannot be written, so the entry that is being applied is not noted", path, e);
+            LOG.warn("cannot open {}, so a crash during apply will not be traced to its log entry", path, e);
         }
     }
 
@@ -129,7 +132,7 @@ public final class EntryUnderWay implements EntryGuard {
             note.putLong(index).putLong(stamp).putLong(times).flip();
             int unused = file.write(note, 0);
         } catch (IOException e) {
-            LOG.debug("the entry that is being applied is not noted", e);
+            LOG.debug("cannot record the entry that is being applied", e);
         }
     }
 }

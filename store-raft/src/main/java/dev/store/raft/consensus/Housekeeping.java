@@ -16,7 +16,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What goes on beside proposing, applying and reading, on a thread that may wait for disks. */
+/**
+ * Runs a replica's periodic background tasks, such as snapshots, disk checks and divergence checks, on a thread that
+ * may block on disk I/O.
+ */
 final class Housekeeping {
     private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
 
@@ -53,7 +56,7 @@ final class Housekeeping {
         every(2_000, new ArrivingSnapshots(core.options().dataFolder(), System::nanoTime)::look);
     }
 
-    /** What the schedule of snapshots looks at. */
+    /** Exposes the replica's progress to the snapshot schedule. */
     private record Progress(ReplicaCore core) implements SnapshotSchedule.Progress {
         @Override
         public long bytesApplied() {
@@ -82,19 +85,19 @@ final class Housekeeping {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
-            // After an error too: the executor would drop the job, without a word.
+            // Catch errors too, because the executor would silently stop repeating the task.
             if (!core.isClosed()) {
-                LOG.warn("housekeeping failed", e);
+                LOG.warn("a background task failed", e);
             }
         }
     }
 
-    /** The state must not be ahead of the log and the snapshots together. */
+    /** Throws if the state has applied an index that neither the log nor a snapshot reaches. */
     void checkLogReachesState() {
         long log = core.raft().division().getRaftLog().getNextIndex() - 1;
         SnapshotStore.Snapshot snapshot = core.snapshots().latest();
         long reached = Math.max(log, snapshot == null ? -1 : snapshot.position().getIndex());
-        LogEnd.require(core.options(), "the state has applied", core.applied().index(), reached);
+        LogEnd.require(core.options(), "the state machine has applied", core.applied().index(), reached);
     }
 
     CompletableFuture<SnapshotFile> writeSnapshot(Path file) {

@@ -20,15 +20,19 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keyspace in use, which a snapshot may replace at any moment.
+ * Holds the current keyspace, which an installed snapshot may replace at any moment.
  *
- * <p>Readers hold a share of the keyspace that they began with; it is closed when it has been replaced and the last
- * reader is done. RocksDB ends the process when it is used after closing, so nobody touches a keyspace without a share.
+ * <p>Each keyspace is reference counted. A reader holds a reference to the keyspace that it started with, and a
+ * replaced keyspace is closed when its last reader finishes. RocksDB crashes the process if it is used after closing,
+ * so no code may use a keyspace without a reference.
  */
 final class KeyspaceHolder implements History, WatchSource {
     private volatile @Nullable Shared current;
 
-    /** Puts a keyspace in use. The one before it is closed, and then its clean-up run, when its last reader is done. */
+    /**
+     * Makes a keyspace the current one. When the last reader of the previous keyspace finishes, that keyspace is closed
+     * and its cleanup runs.
+     */
     synchronized void replace(Keyspace keyspace, Runnable afterClose) {
         Shared previous = current;
         current = new Shared(keyspace, afterClose);
@@ -37,7 +41,7 @@ final class KeyspaceHolder implements History, WatchSource {
         }
     }
 
-    /** Ends the use; the keyspace is closed when its last reader is done. */
+    /** Releases the current keyspace, which is closed when its last reader finishes. */
     synchronized void close() {
         Shared previous = current;
         current = null;
@@ -46,7 +50,7 @@ final class KeyspaceHolder implements History, WatchSource {
         }
     }
 
-    /** Uses the keyspace. */
+    /** Runs a function on the current keyspace while holding a reference to it. */
     <T> T with(Function<Keyspace, T> use) {
         Shared shared = acquire();
         try {
@@ -61,7 +65,7 @@ final class KeyspaceHolder implements History, WatchSource {
         return this;
     }
 
-    /** Opens a view; its share is given back when it is closed. */
+    /** Opens a view, which holds a reference until it is closed. */
     @Override
     public KeyspaceView view() {
         Shared shared = acquire();
@@ -73,7 +77,7 @@ final class KeyspaceHolder implements History, WatchSource {
         }
     }
 
-    /** The newest record of a scoped key. */
+    /** The latest record of a scoped key. */
     Keyspace.Newest newest(ByteString scopedKey) {
         return with(keyspace -> keyspace.newest(scopedKey));
     }
@@ -116,7 +120,7 @@ final class KeyspaceHolder implements History, WatchSource {
         }
     }
 
-    /** A keyspace with the number of its users; the holder itself is the first. */
+    /** A keyspace with its reference count. The holder itself has the first reference. */
     private static final class Shared {
         final Keyspace keyspace;
         private final Runnable afterClose;

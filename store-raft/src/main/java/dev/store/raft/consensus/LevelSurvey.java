@@ -19,15 +19,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out which {@linkplain FeatureLevel rules} all members know, voters and learners, so that the leader may name them in its
- * entries. Once an entry has named them they stay, and nobody is asked any more.
+ * Finds the highest {@linkplain FeatureLevel feature level} that all voters and learners support, so that the leader
+ * can stamp its entries with that level. A level that an entry has carried is permanent. Polling stops once the newest
+ * level is in effect.
  */
 final class LevelSurvey {
     private static final Logger LOG = LoggerFactory.getLogger(LevelSurvey.class);
     private static final long TIMEOUT_MS = 900;
     private static final long LOOK_MS = 1_000;
 
-    /** An older finding is not relied on: another member may have come since. */
+    /** An older result is not trusted, because another member may have joined since. */
     private static final long VALID_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final Leadership leadership;
@@ -43,7 +44,7 @@ final class LevelSurvey {
         this.raft = raft;
     }
 
-    /** Names the rules for an entry that this leader is about to propose. */
+    /** Sets the feature level of an entry that this leader is about to propose. */
     void stamp(LogBatch.Builder entry) {
         int level = holder.with(Keyspace::featureLevel);
         Finding found = finding;
@@ -55,7 +56,7 @@ final class LevelSurvey {
         }
     }
 
-    /** Looks now and then, until the newest rules hold. */
+    /** Polls the members periodically until the newest feature level is in effect. */
     void start(ScheduledExecutorService background) {
         background.execute(() -> repeat(background));
     }
@@ -67,7 +68,7 @@ final class LevelSurvey {
             }
             look();
         } catch (RuntimeException e) {
-            LOG.debug("members are not asked for their rules", e);
+            LOG.debug("cannot poll the members for their feature levels", e);
         }
         var unused = background.schedule(() -> repeat(background), LOOK_MS, TimeUnit.MILLISECONDS);
     }
@@ -94,7 +95,7 @@ final class LevelSurvey {
                         level = Math.min(level, answer.join());
                     }
                     if (level > finding.level) {
-                        LOG.info("feature level: {}, which all {} members know", level, answers.size() + 1);
+                        LOG.info("feature level: {}, supported by all {} members", level, answers.size() + 1);
                     }
                     finding = new Finding(level, now);
                 });

@@ -40,7 +40,7 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This member's own side of the calls between members. */
+/** This member's implementation of the RPCs between members. */
 final class LocalMember implements MemberCalls {
     private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
     private static final Duration PATIENCE = Duration.ofSeconds(5);
@@ -74,9 +74,9 @@ final class LocalMember implements MemberCalls {
     }
 
     /**
-     * What it answers from.
+     * The components that serve the RPCs.
      *
-     * @param renewable leaves out the leases that must not be kept alive any more
+     * @param renewable filters out the leases that must no longer be renewed
      */
     record Parts(
             Proposer proposer,
@@ -122,14 +122,15 @@ final class LocalMember implements MemberCalls {
         if (!leadership.leading()) {
             return notLeader();
         }
-        // In this order: the deadline counts from the time of `begin`, so leading must be proved after it.
+        // The order matters: the new deadline counts from the time of `begin`, so leadership must be confirmed after
+        // it.
         LeaseKeeper.Renewal renewal;
         try {
             renewal = leases.begin(namespace, renewable.apply(leaseIds));
         } catch (StoreException e) {
             return CompletableFuture.failedFuture(e);
         }
-        // An entry that is committed is that proof too: whoever leads later had it when it was elected.
+        // A committed entry also confirms leadership, because any later leader had that entry when it was elected.
         CompletableFuture<?> proof = renewal.toRenew().isEmpty()
                 ? readIndex.prove()
                 : proposer.propose(LeaderLeaseKeeper.JOB
@@ -192,10 +193,13 @@ final class LocalMember implements MemberCalls {
 
     @Override
     public CompletableFuture<String> transferLeadership(Asker asker, String name) {
-        return leadership.leading() ? noted(membership.transfer(name), asker, "handed leadership over") : notLeader();
+        return leadership.leading() ? noted(membership.transfer(name), asker, "transferred leadership") : notLeader();
     }
 
-    /** No history shows these changes, so the leader's log says who wanted them. */
+    /**
+     * Logs the caller of a membership change or leadership transfer, because these do not appear in the keyspace
+     * history.
+     */
     private static <T> CompletableFuture<T> noted(CompletableFuture<T> change, Asker by, String what) {
         return change.thenApply(done -> {
             LOG.info(
@@ -241,6 +245,6 @@ final class LocalMember implements MemberCalls {
 
     private static <T> CompletableFuture<T> notLeader() {
         return CompletableFuture.failedFuture(
-                new StoreException(ErrorCode.NO_LEADER, "no leader: this member does not lead; nothing was proposed"));
+                new StoreException(ErrorCode.NO_LEADER, "no leader: this member is not the leader; nothing was proposed"));
     }
 }

@@ -6,7 +6,9 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.UUID;
 
-/** The 64-bit ids of response headers: never 0, the same on all members. */
+/**
+ * Derives the 64-bit cluster and member ids for response headers. They are never 0, and are the same on all members.
+ */
 final class MemberIds {
     private MemberIds() {}
 

@@ -14,7 +14,10 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a replica must look at several times a second: whether it still leads, what falls due, and how its leader is. */
+/**
+ * Runs the checks that a replica needs several times a second: loss of leadership, lease expiry, proposal timeouts,
+ * readiness and leader failure.
+ */
 final class PeriodicWork {
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicWork.class);
     private static final long EVERY_MS = 50;
@@ -23,13 +26,13 @@ final class PeriodicWork {
     private static final Duration IDLE_PERIOD = Duration.ofMillis(250);
 
     private final Parts parts;
-    /** Only the thread that watches the leader uses it. */
+    /** Used only by the thread that monitors the leader. */
     private boolean watchFails;
 
     /**
-     * What is looked at.
+     * The components to check.
      *
-     * @param stillLeads whether Ratis still has this member as the leader of a term
+     * @param stillLeads whether Ratis still considers this member the leader of a term
      */
     record Parts(
             Leadership leadership,
@@ -54,7 +57,7 @@ final class PeriodicWork {
         var unused = executor.schedule(() -> repeat(executor, task.getAsLong(), task), delayMs, TimeUnit.MILLISECONDS);
     }
 
-    /** What must be looked at often; never blocks. */
+    /** Runs the frequent checks without blocking, and returns the milliseconds until the next run. */
     private long tick() {
         try {
             Leadership.Term term = parts.leadership().current();
@@ -70,7 +73,7 @@ final class PeriodicWork {
                 return IDLE_PERIOD.toMillis();
             }
         } catch (RuntimeException | Error e) {
-            // After an error too: the timer would drop the job, and no lease would end any more.
+            // Catch errors too. Otherwise the timer would stop repeating this task, and no lease would ever expire.
             LOG.error("periodic work failed", e);
         }
         return EVERY_MS;
@@ -82,10 +85,10 @@ final class PeriodicWork {
             watchFails = false;
             return Math.max(EVERY_MS, quietMs);
         } catch (RuntimeException | Error e) {
-            // A member that was removed fails each time until its process ends.
+            // On a removed member this fails every time until the process exits.
             if (!watchFails) {
                 watchFails = true;
-                LOG.error("the leader cannot be watched; tried again, and not told again until it works", e);
+                LOG.error("cannot monitor the leader; retrying, and suppressing this message until a check succeeds", e);
             }
             return EVERY_MS;
         }

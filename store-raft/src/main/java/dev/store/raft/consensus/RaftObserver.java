@@ -19,7 +19,7 @@ import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What {@link LeaderFailureDetector} sees and does through Ratis. */
+/** Gives the {@link LeaderFailureDetector} access to Ratis: it reads follower status and starts elections. */
 final class RaftObserver implements LeaderFailureDetector.Observer {
     private static final Logger LOG = LoggerFactory.getLogger(RaftObserver.class);
 
@@ -46,7 +46,7 @@ final class RaftObserver implements LeaderFailureDetector.Observer {
         return voters.following(member);
     }
 
-    /** Whether nobody listens on the port on which a member took the requests of others: its process has ended. */
+    /** Whether a member's Raft port refuses connections, which means that its process has exited. */
     boolean refuses(String member) {
         RaftPeer peer = raft.division().getRaftConf().getPeer(RaftPeerId.valueOf(member));
         if (peer == null || peer.getAddress() == null) {
@@ -56,8 +56,9 @@ final class RaftObserver implements LeaderFailureDetector.Observer {
     }
 
     /**
-     * Campaigns by the request with which a leader hands its leadership over: the only one that makes Ratis campaign before
-     * its own timeout. Ratis checks, under its lock, that this member follows that leader in that term.
+     * Starts an election with the request that a leader sends to transfer leadership (TimeoutNow). No other request
+     * makes Ratis start an election before its own timeout. Ratis checks under its lock that this member follows that
+     * leader in that term.
      */
     @Override
     public boolean campaign(Following own) {
@@ -74,7 +75,7 @@ final class RaftObserver implements LeaderFailureDetector.Observer {
         try {
             return raft.server().startLeaderElection(request).getServerReply().getSuccess();
         } catch (IOException | RuntimeException e) {
-            LOG.warn("no campaign: member={} reason=\"{}\"", own.member(), ReplicaException.describe(e));
+            LOG.warn("cannot start an election: member={} reason=\"{}\"", own.member(), ReplicaException.describe(e));
             return false;
         }
     }

@@ -37,7 +37,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A member of the replicated keyspace on Apache Ratis. */
+/** The implementation of {@link Replica} on Apache Ratis. */
 public final class RatisReplica implements Replica {
     private final ReplicaCore core;
     private volatile BiConsumer<Command, Failure> observedDenials = (command, denial) -> {};
@@ -59,13 +59,13 @@ public final class RatisReplica implements Replica {
     }
 
     /**
-     * Starts a member: repairs and opens its data folder, joins the others, and begins to apply. Returns before a leader
-     * is known; {@link #info()} tells when the member is ready.
+     * Starts a member: repairs and opens its data directory, connects to the other members, and begins to apply
+     * entries. Returns before a leader is known; {@link #info()} reports when the member is ready.
      *
      * @throws ReplicaException if the member cannot start, with a message for the operator
      */
     public static RatisReplica open(ReplicaOptions options, ReplicaParts parts) {
-        // Long enough for an election to be over, short enough that a caller is told.
+        // Long enough for an election to finish, and short enough that a caller gets an error before its own deadline.
         Duration patience = options.timings().electionMax().multipliedBy(3);
         return new RatisReplica(ReplicaCore.start(options, parts), patience);
     }
@@ -155,7 +155,7 @@ public final class RatisReplica implements Replica {
         return core.holder().newest(scopedKey);
     }
 
-    /** Completes when this member is as fresh as the options demand. */
+    /** Completes when this member's state has the consistency that the options require. */
     private CompletableFuture<Void> whenFresh(ReadOptions options, Duration timeout) {
         if (options.getAtLeastRevision() < 0) {
             return CompletableFuture.failedFuture(new StoreException(
@@ -240,7 +240,7 @@ public final class RatisReplica implements Replica {
         if (core.applied().index() > 0) {
             return core.housekeeping().writeSnapshot(file);
         }
-        // Ratis takes no snapshot at index 0, where a cluster stands until its first write.
+        // Ratis takes no snapshot at index 0, which is where a cluster stays until its first write.
         return core.leader()
                 .call(patience, member -> member.propose(ReplicaCore.noOp()))
                 .thenCompose(result -> core.applied().awaitIndex(1, patience))
@@ -272,7 +272,7 @@ public final class RatisReplica implements Replica {
         core.close();
     }
 
-    /** The parts. */
+    /** The replica's internal components. */
     ReplicaCore core() {
         return core;
     }

@@ -3,16 +3,16 @@ package dev.store.raft.consensus;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Whether a member keeps up with its leader, so that balancers may send it work.
+ * Decides whether a member keeps up with its leader, so that load balancers may send it requests.
  *
- * <p>Under traffic something is always committed that is not applied yet, so it counts whether a member applies within a
- * moment what was committed before. After a start it knows only what it once knew to be committed: until it has applied an
- * entry of the present term, which each leader begins with, it cannot tell how far behind it is.
+ * <p>Under load, some committed entries are always still unapplied. So the test is whether the member soon applies what
+ * was committed earlier. After a start, a member knows only an old commit index. It cannot tell how far behind it is
+ * until it has applied an entry of the current term, and every leader begins its term with such an entry.
  *
- * <p>Used by one thread.
+ * <p>Not thread-safe.
  */
 final class Readiness {
-    /** So long it may take to apply what is committed: longer than a pause for garbage or a full disk queue. */
+    /** How long applying a committed entry may take. It is longer than a GC pause or a stall on a full disk queue. */
     private static final long BEHIND_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private boolean keepsUp;
@@ -20,11 +20,11 @@ final class Readiness {
     private long markedAt;
 
     /**
-     * Looks again.
+     * Updates the readiness with a new sample.
      *
-     * @param seen the member as it is now
+     * @param seen the member's current progress
      * @param nanos {@link System#nanoTime()}
-     * @return whether it is ready
+     * @return whether the member is ready
      */
     boolean look(Seen seen, long nanos) {
         if (mark == Long.MAX_VALUE) {
@@ -44,13 +44,13 @@ final class Readiness {
     }
 
     /**
-     * A member at one moment.
+     * A sample of a member's progress.
      *
-     * @param leaderKnown whether it leads or follows somebody
-     * @param term its term
-     * @param appliedTerm term of the last entry that it has applied
-     * @param applied index of that entry
-     * @param committed the commit index that it knows of
+     * @param leaderKnown whether the member is the leader or follows one
+     * @param term its current term
+     * @param appliedTerm the term of the last entry that it has applied
+     * @param applied the index of that entry
+     * @param committed the commit index that it knows
      */
     record Seen(boolean leaderKnown, long term, long appliedTerm, long applied, long committed) {}
 }

@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The parts of a running replica, how they are put together, and the order in which they end. */
+/** Creates and wires the components of a running replica, and shuts them down in the right order. */
 final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaCore.class);
     private static final Duration HANDOVER = Duration.ofSeconds(3);
@@ -201,7 +201,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         levels.start(threads.background());
     }
 
-    /** Writes an entry that changes nothing. */
+    /** Appends a no-op entry. */
     private void appendNothing() {
         var unused = commitNothing();
     }
@@ -210,7 +210,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         return proposer.propose(noOp());
     }
 
-    /** A command that changes nothing. */
+    /** A no-op command. */
     static Command noOp() {
         return LeaderLeaseKeeper.JOB
                 .command()
@@ -222,7 +222,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         Leadership.Term term = leadership.current();
         RaftServer.Division division = raft.division();
         long committed = division.getRaftLog().getLastCommittedIndex();
-        // Looked at after the commit index was read: who leads now led then.
+        // Leadership is checked after the commit index was read: a member that leads this term now also led it then.
         if (term == null || !division.getInfo().isLeaderReady() || !restored.hasBegun() || !stillLeads(term)) {
             return null;
         }
@@ -234,7 +234,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         return info.isLeader() && info.getCurrentTerm() == term.number();
     }
 
-    // ---- what the state machine tells
+    // ---- state machine events
 
     @Override
     public void leaderReady() {
@@ -260,7 +260,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
     @Override
     public void fatal(String reason, @Nullable Throwable cause) {
         if (!closed.get() && failed.compareAndSet(false, true)) {
-            LOG.error("member {} stops: {}", options.self().name(), reason, cause);
+            LOG.error("member {} is shutting down: {}", options.self().name(), reason, cause);
             parts.fatal().fatal(reason, cause);
         }
     }
@@ -270,7 +270,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         return raft.pending(request);
     }
 
-    // ---- what leadership tells
+    // ---- leadership events
 
     @Override
     public void gained(long term) {
@@ -278,17 +278,17 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
             parts.leases().lead(term, keyspace.leaseTimeMs(), keyspace.leases());
             return true;
         });
-        LOG.info("member {} leads in term {}", options.self().name(), term);
+        LOG.info("member {} became the leader in term {}", options.self().name(), term);
     }
 
     @Override
     public void lost() {
         parts.leases().follow();
         readIndex.fail();
-        LOG.info("member {} leads no more", options.self().name());
+        LOG.info("member {} is no longer the leader", options.self().name());
     }
 
-    // ---- parts
+    // ---- components
 
     ReplicaOptions options() {
         return options;
@@ -374,7 +374,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         return closed.get();
     }
 
-    // ---- end
+    // ---- shutdown
 
     void close() {
         if (!closed.compareAndSet(false, true)) {
@@ -393,13 +393,13 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
             holder.close();
             closeQuietly(dataFolder);
         } else {
-            // The apply thread may still be busy, and RocksDB must not be closed under it. The process is ending
+            // The apply thread may still be running, and RocksDB must not be closed under it. The process is exiting
             // anyway.
-            LOG.warn("member {}: Ratis did not end within {}", options.self().name(), RAFT_END);
+            LOG.warn("member {}: Ratis did not shut down within {}", options.self().name(), RAFT_END);
         }
     }
 
-    /** Ratis waits for its threads without a limit; a process that was told to stop must not. */
+    /** Closes Ratis with a timeout. Ratis waits for its threads indefinitely, which a stopping process must not do. */
     private boolean closeRaft() {
         Thread closer = new NamedThreads("close-" + options.self().name()).newThread(() -> closeQuietly(raft));
         closer.start();
@@ -411,7 +411,10 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         return !closer.isAlive();
     }
 
-    /** Spares the others the wait for an election. Tried once: what failed just now would only cost the wait again. */
+    /**
+     * Transfers leadership, so that the other members need not wait for an election timeout. It is tried only once,
+     * because a second attempt after a failure would only repeat the wait.
+     */
     void handOver(Duration patience) {
         if (!leadership.leading() || !membership.hasOtherVoters() || !handedOver.compareAndSet(false, true)) {
             return;
@@ -420,13 +423,13 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         long longestMs = Math.min(patience.toMillis(), HANDOVER.toMillis());
         try {
             String leader = membership.transfer("").get(longestMs, TimeUnit.MILLISECONDS);
-            LOG.info("leadership handed over: member={} leader={}", name, leader);
+            LOG.info("leadership transferred: member={} leader={}", name, leader);
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn(
-                    "leadership not handed over: member={} reason=\"{}\"",
+                    "leadership transfer failed: member={} reason=\"{}\"",
                     name,
                     e instanceof TimeoutException
-                            ? "not within " + longestMs + " ms"
+                            ? "timed out after " + longestMs + " ms"
                             : ReplicaException.describe(e.getCause()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -437,7 +440,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         try {
             part.close();
         } catch (Exception e) {
-            LOG.warn("closing {}: {}", part.getClass().getSimpleName(), e.toString());
+            LOG.warn("cannot close {}: {}", part.getClass().getSimpleName(), e.toString());
         }
     }
 }

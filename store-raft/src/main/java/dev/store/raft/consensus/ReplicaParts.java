@@ -11,15 +11,15 @@ import java.nio.file.Path;
 import java.time.Clock;
 
 /**
- * What a replica is made of.
+ * The dependencies that the server gives to a replica.
  *
- * @param members reaches the other members
+ * @param members provides RPC clients for the other members
  * @param keyspaces opens the replicated state
- * @param watches makes the hub that feeds watchers
- * @param leases keeps the leader's time; the keyspace tells it of changes
- * @param clock the wall clock that stamps proposals
- * @param fatal is told when this member must not go on
- * @param version version of the program, for status
+ * @param watches creates the hub that delivers changes to watchers
+ * @param leases tracks lease deadlines on the leader; the keyspace notifies it of lease changes
+ * @param clock the wall clock that timestamps proposals
+ * @param fatal is called when this member must shut down
+ * @param version the version of the program, for status responses
  */
 public record ReplicaParts(
         Members members,
@@ -34,30 +34,30 @@ public record ReplicaParts(
     @FunctionalInterface
     public interface KeyspaceOpener {
         /**
-         * Opens the state kept in a folder, or a new one if the folder does not exist or is empty.
+         * Opens the state in a directory, or creates an empty state if the directory is missing or empty.
          *
-         * @param applied is told of every change
-         * @param leases is told of every change of a lease
+         * @param applied receives every change
+         * @param leases receives every change of a lease
          */
         Keyspace open(Path folder, AppliedListener applied, LeaseObserver leases);
     }
 
-    /** Makes the hub. */
+    /** Creates the watch hub. */
     @FunctionalInterface
     public interface WatchFactory {
         /**
-         * Makes the hub.
+         * Creates the watch hub.
          *
-         * @param source past changes and views; stays valid when the state is replaced by a snapshot
+         * @param source provides history and views; it stays valid when a snapshot replaces the state
          */
         WatchFeed create(WatchSource source);
     }
 
     /**
-     * The hub, from its two sides: often the same object.
+     * The two interfaces of the watch hub, which are often the same object.
      *
-     * @param hub where watchers are opened
-     * @param listener where changes go in
+     * @param hub opens watchers
+     * @param listener receives applied changes
      */
     public record WatchFeed(WatchHub hub, AppliedListener listener) {}
 }

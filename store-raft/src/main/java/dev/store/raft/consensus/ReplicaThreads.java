@@ -9,14 +9,16 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** The threads of a replica beside those of Ratis, by what may hold them up. */
+/** The threads that a replica has besides those of Ratis, separated by what may block them. */
 final class ReplicaThreads {
     private final ScheduledExecutorService timer;
     private final ScheduledExecutorService background;
     private final ScheduledExecutorService watching;
     private final ExecutorService replies;
 
-    /** @param member whose threads they are */
+    /**
+     * @param member the member's name, for the thread names
+     */
     ReplicaThreads(String member) {
         this.timer = scheduler("timer-" + member);
         this.background = scheduler("background-" + member);
@@ -24,22 +26,22 @@ final class ReplicaThreads {
         this.replies = replies("replies-" + member);
     }
 
-    /** For what must be done in time; nothing there may block. */
+    /** Runs time-critical tasks, which must not block. */
     ScheduledExecutorService timer() {
         return timer;
     }
 
-    /** For what may wait for the disk. */
+    /** Runs tasks that may block on disk I/O. */
     ScheduledExecutorService background() {
         return background;
     }
 
-    /** For the look at the leader, which may wait for a connection. */
+    /** Runs the leader failure detector, which may block while it connects. */
     ScheduledExecutorService watching() {
         return watching;
     }
 
-    /** For answers to those who wait. */
+    /** Completes the futures of waiting callers. */
     Executor replies() {
         return replies;
     }
@@ -62,7 +64,7 @@ final class ReplicaThreads {
         return executor;
     }
 
-    /** After the end, what still comes is answered by whoever brings it. */
+    /** Creates the reply pool. After shutdown, a task runs on the thread that submits it. */
     private static ExecutorService replies(String name) {
         return new ThreadPoolExecutor(
                 2,

@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * This member as the others call it. Who forwards a change answers its caller only when it has applied it ({@code ReadYourWrites}),
- * so it is told of the commit at once and not with the next entry or heartbeat.
+ * Serves the RPCs that other members make on this member. A follower that forwards a write responds to its client only
+ * after it has applied the write ({@code ReadYourWrites}). So this class sends the new commit index at once, instead of
+ * with the next entry or heartbeat.
  */
 final class ServedMembers implements MemberCalls {
     private final MemberCalls local;

@@ -18,18 +18,18 @@ import org.apache.ratis.protocol.exceptions.ChecksumException;
 import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
-/** What is looked at, and mended, before Ratis begins. */
+/** The checks and repairs that run before Ratis starts. */
 final class StartChecks {
     private StartChecks() {}
 
-    /** Ratis answers a port that is taken with System.exit. */
+    /** Checks the port in advance, because Ratis calls System.exit if its port is in use. */
     static void requireFreePort(String endpoint) {
         try (ServerSocket probe = new ServerSocket()) {
             probe.bind(PeerAddress.socket(endpoint));
         } catch (IOException e) {
             throw ReplicaException.retryable(
                     "raft listen address " + endpoint + ": cannot be listened on: " + e.getMessage()
-                            + " (expected: an address of this machine and a port that nobody uses)",
+                            + " (expected: an address of this machine and a free port)",
                     e);
         }
     }

@@ -33,7 +33,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
-/** What a replica tells about itself. */
+/** Reports a replica's role, progress, storage statistics and problems. */
 final class Status {
     private final UUID groupId;
     private final long clusterId;
@@ -69,7 +69,7 @@ final class Status {
         this.logFolder = DataFolder.logFolder(options);
     }
 
-    /** What it looks at. */
+    /** The components that the status is read from. */
     record Parts(
             RaftPort raft,
             Leadership leadership,
@@ -79,7 +79,7 @@ final class Status {
             SnapshotStore snapshots,
             DiskSpace disk) {}
 
-    /** Looks at what only the disk knows, which may hang; those who ask are answered with what was seen last. */
+    /** Measures the size of the log. Disk access may hang, so status requests use the last measurement. */
     void measure() {
         logBytes = Folders.bytes(logFolder);
     }
@@ -187,14 +187,16 @@ final class Status {
         return problems;
     }
 
-    /** Clocks of members may differ by some seconds; more than a minute is a fault of one of them. */
+    /**
+     * Reports clock skew. The clocks of members may differ by some seconds, but more than a minute means that one is
+     * wrong.
+     */
     static List<String> clockProblems(long newestMs, long clockMs) {
         long aheadSeconds = (newestMs - clockMs) / 1_000;
         return aheadSeconds <= 60
                 ? List.of()
-                : List.of("clock: the newest change has a time " + aheadSeconds + " s ahead of this member's clock;"
-                        + " one of the members' clocks is or was wrong: compare `date -u` on all of them, and set the one"
-                        + " that differs");
+                : List.of("clock: the latest write has a timestamp " + aheadSeconds + " s ahead of this member's clock; one member's clock is or was wrong: compare `date -u`"
+                        + " on all members, and correct the one that differs");
     }
 
     private @Nullable String otherLeader(DivisionInfo info) {

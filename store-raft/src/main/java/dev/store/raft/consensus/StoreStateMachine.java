@@ -39,11 +39,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where committed entries leave Ratis and enter the keyspace.
+ * The Ratis state machine, which applies committed entries to the keyspace and takes and installs snapshots.
  *
- * <p>Entries come in order on one thread. Nothing but applying happens on it: answers go out on another executor. An
- * application error is a result like any other; whatever is thrown here means that this member can no longer follow the
- * log, and ends it.
+ * <p>Entries arrive in order on one thread. That thread only applies them; responses are sent from another executor. An
+ * application error is an ordinary result. An exception here means that this member can no longer follow the log, so it
+ * shuts the member down.
  */
 final class StoreStateMachine extends BaseStateMachine implements PersistentState {
     private static final Logger LOG = LoggerFactory.getLogger(StoreStateMachine.class);
@@ -55,7 +55,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
     private final KeyspaceHolder holder;
     private final AppliedIndex appliedIndex;
     private final Events events;
-    /** The keyspace that the apply thread writes; only replaced by that thread. */
+    /** The keyspace that the apply thread writes to. Only that thread replaces it. */
     private volatile LiveFolders.@Nullable Live current;
 
     private final LogNeeds logNeeds = new LogNeeds();
@@ -68,21 +68,30 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
     private final AtomicLong bytesApplied = new AtomicLong();
     private final AtomicLong entriesApplied = new AtomicLong();
 
-    /** What the state machine tells; called by threads of Ratis, some with locks held: nothing may block. */
+    /**
+     * Receives the state machine's events. Ratis threads call these methods, some while holding locks, so they must not
+     * block.
+     */
     interface Events {
-        /** This member was elected and has applied everything of earlier terms. */
+        /** This member was elected and has applied all entries of earlier terms. */
         void leaderReady();
 
-        /** This member leads no more. */
+        /** This member is no longer the leader. */
         void notLeader();
 
-        /** The state is one whose changes were not announced: at the start, or from another member. */
+        /**
+         * The state was loaded without notifying listeners of its changes: at startup, or from another member's
+         * snapshot.
+         */
         void stateReplaced(long revision, long compactRevision);
 
-        /** This member must not go on. */
+        /** This member must shut down. */
         void fatal(String reason, @Nullable Throwable cause);
 
-        /** The batch that is being submitted for a request of this member's own client, or null. */
+        /**
+         * Returns the batch that this member is submitting with the request, or null if the request came from
+         * elsewhere.
+         */
         @Nullable
         PendingBatch pending(RaftClientRequest request);
     }
@@ -100,7 +109,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
         this.events = events;
     }
 
-    // ---- life
+    // ---- lifecycle
 
     @Override
     public void initialize(RaftServer raftServer, RaftGroupId raftGroupId, RaftStorage storage) throws IOException {
@@ -114,14 +123,15 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
         use(live.open(snapshots.latest()));
         ensureSnapshot();
         goOnFromSnapshot();
-        // What the state holds already was announced before the start, to nobody who still listens.
+        // The changes in the stored state were delivered before the restart, to listeners that no longer exist.
         events.stateReplaced(holder.currentRevision(), holder.compactRevision());
         getLifeCycle().transition(LifeCycle.State.RUNNING);
     }
 
     /**
-     * Ratis applies from the newest snapshot on. If there is none though something was applied (the process died while
-     * Ratis replaced the folder of snapshots), the entries before may be purged: the state itself becomes the snapshot.
+     * Takes a snapshot if there is none although entries were applied. This happens if the process died while Ratis
+     * replaced the snapshot directory. Ratis applies from the latest snapshot onward, and earlier entries may be
+     * purged, so the state itself must become the snapshot.
      */
     private void ensureSnapshot() throws IOException {
         if (snapshots.latest() == null && applied.getIndex() >= 0) {
@@ -135,7 +145,8 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
         Keyspace keyspace = next.keyspace();
         LogPosition position = keyspace.applied();
         SnapshotStore.Snapshot snapshot = snapshots.latest();
-        // A snapshot's own term counts where both stand at the same index: a restored cluster starts again at term 1.
+        // If the snapshot and the state are at the same index, the snapshot's term wins: a restored cluster restarts at
+        // term 1.
         boolean same = snapshot != null && snapshot.position().getIndex() == position.index();
         applied = snapshot != null && same ? snapshot.position() : TermIndex.valueOf(position.term(), position.index());
         if (same) {
@@ -147,9 +158,9 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
 
     @Override
     public void pause() {
-        // Runs under Ratis' server lock, while the apply thread may still be busy: the state stays open until
-        // reinitialize(), which runs on the apply thread, replaces it. A snapshot may just be taken there.
-        // Where pausing is refused, nothing will take the folder back, so it is not handed over before.
+        // This runs under Ratis' server lock, while the apply thread may still be applying or taking a snapshot. So the
+        // state stays open until reinitialize() replaces it on the apply thread. The snapshot directory is handed over
+        // only after the transition succeeds: if pausing is refused, nothing would take the directory back.
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         snapshots.handOver();
         getLifeCycle().transition(LifeCycle.State.PAUSED);
@@ -157,7 +168,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
 
     @Override
     public void reinitialize() throws IOException {
-        guarded("a snapshot of another member could not be put in use", () -> {
+        guarded("cannot install a snapshot from another member", () -> {
             getLifeCycle().transition(LifeCycle.State.STARTING);
             install();
             getLifeCycle().transition(LifeCycle.State.RUNNING);
@@ -169,7 +180,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
         snapshots.adoptInstalled();
         SnapshotStore.Snapshot snapshot = snapshots.latest();
         if (snapshot == null) {
-            throw new IOException("no snapshot is whole after one was installed");
+            throw new IOException("no complete snapshot exists after the installation");
         }
         use(live.openFrom(snapshot));
         goOnFromSnapshot();
@@ -182,7 +193,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
         getLifeCycle().checkStateAndClose(holder::close);
     }
 
-    /** Called by the thread that writes the log, before it syncs what it wrote. */
+    /** Called by the log writer thread before it syncs what it wrote. */
     @Override
     public CompletableFuture<Void> flush(long logIndex) {
         force(syncs -> syncs.before(logIndex));
@@ -215,7 +226,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
         void force(LogSyncs syncs) throws IOException;
     }
 
-    // ---- applying
+    // ---- apply
 
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) {
@@ -226,8 +237,8 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
                 .setStateMachineContext(pending)
                 .build();
         if (pending == null) {
-            // The Raft port also takes requests of Ratis' own clients, which would bypass every check of ours.
-            context.setException(new IOException("requests come from the member itself only"));
+            // The Raft port also accepts requests from Ratis' own clients, which would bypass all of our checks.
+            context.setException(new IOException("only the member itself may submit requests"));
         }
         return context;
     }
@@ -243,7 +254,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
 
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
-        guarded("an entry could not be applied", () -> {
+        guarded("cannot apply a log entry", () -> {
             LogEntryProto entry = transaction.getLogEntry();
             PendingBatch pending = transaction.getStateMachineContext() instanceof PendingBatch batch ? batch : null;
             byte[] data = null;
@@ -268,14 +279,17 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
 
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
-        guarded("the position in the log could not be written", () -> {
+        guarded("cannot store the applied index", () -> {
             keyspace().advance(new LogPosition(term, index));
             passed(term, index);
             return true;
         });
     }
 
-    /** After a start entries come again that the state already holds; the position never goes back. */
+    /**
+     * Advances the applied index. After a restart, Ratis replays entries that the state already holds, so the index is
+     * never lowered.
+     */
     private void passed(long term, long index) {
         entriesApplied.incrementAndGet();
         if (index > applied.getIndex()) {
@@ -289,12 +303,12 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
         return applied;
     }
 
-    /** Bytes of entries applied since the start, for the schedule of snapshots. */
+    /** The bytes of entries applied since startup, for the snapshot schedule. */
     long bytesApplied() {
         return bytesApplied.get();
     }
 
-    /** Entries applied since the start. */
+    /** The number of entries applied since startup. */
     long entriesApplied() {
         return entriesApplied.get();
     }
@@ -321,10 +335,13 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
         return logNeeds;
     }
 
-    /** Answers with the index up to which Ratis is to cut the log; that of the snapshot it asks the storage for. */
+    /**
+     * Takes a snapshot, and returns the index up to which Ratis may purge the log. Ratis gets the snapshot's own index
+     * from the storage.
+     */
     @Override
     public long takeSnapshot() throws IOException {
-        return guarded("a snapshot could not be taken", () -> {
+        return guarded("cannot take a snapshot", () -> {
             TermIndex position = applied;
             SnapshotStore.Snapshot newest = snapshots.latest();
             if (newest != null && newest.position().getIndex() >= position.getIndex()) {
@@ -337,7 +354,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
             Path folder = snapshots.newCheckpointFolder(position);
             keyspace().checkpoint(folder);
             if (!snapshots.publish(folder, position, keyspace().revision())) {
-                LOG.info("snapshot at index {} dropped: one of another member is being installed", position.getIndex());
+                LOG.info("snapshot at index {} discarded: a snapshot from another member is being installed", position.getIndex());
                 return RaftLog.INVALID_LOG_INDEX;
             }
             LOG.info(
@@ -363,11 +380,11 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
                 : rules.cut(snapshot.position().getIndex(), snapshot.bytes());
     }
 
-    // ---- signals
+    // ---- notifications from Ratis
 
     @Override
     public void notifyLeaderReady() {
-        guarded("leading could not begin", () -> {
+        guarded("cannot start as the leader", () -> {
             events.leaderReady();
             return true;
         });
@@ -386,10 +403,13 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
     @Override
     public void notifyServerShutdown(RoleInfoProto roleInfo, boolean allServer) {
         dismissed |= !allServer;
-        LOG.info("Ratis has shut this member's division down");
+        LOG.info("Ratis has shut down this member's Raft group (division)");
     }
 
-    /** Whether the others have answered a campaign of this member with the order to shut down: they do not know it. */
+    /**
+     * Whether the other members responded to this member's vote request with an order to shut down, because it is not
+     * in their configuration.
+     */
     boolean isDismissed() {
         return dismissed;
     }
@@ -406,7 +426,10 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
         T run() throws Exception;
     }
 
-    /** Whatever is thrown on the apply thread ends the member: Ratis would leave a division that is dead in a live process. */
+    /**
+     * Runs a step, and shuts the member down if it throws. Otherwise Ratis would leave a dead division in a live
+     * process.
+     */
     private <T> T guarded(String failure, Step<T> step) {
         try {
             return step.run();

@@ -13,11 +13,14 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches over Ratis: a division that has closed in a live process is a zombie, which keeps a place in the cluster and
- * does nothing for it; and a member that was removed is to stop, and say why.
+ * Shuts the member down, with a reason, when Ratis has stopped or the member was removed. A closed Ratis division in a
+ * live process would be a zombie, which holds a place in the cluster and does no work.
  */
 final class Supervisor {
-    /** How long a member that is in no configuration must hear nothing before it believes that it was removed. */
+    /**
+     * How long a member that is not in the configuration must receive no entries before it concludes that it was
+     * removed.
+     */
     private static final long SILENCE_NANOS = 3_000_000_000L;
 
     private static final long ORDER_NANOS = 1_000_000_000L;
@@ -28,7 +31,7 @@ final class Supervisor {
     private final ReplicaCore core;
     private long lastIndex = Long.MIN_VALUE;
     private long lastChange = System.nanoTime();
-    /** 0 for not yet. */
+    /** When the division was first seen closed; 0 if it is open. */
     private long closedAt;
 
     private boolean wasMember;
@@ -38,7 +41,7 @@ final class Supervisor {
         this.core = core;
     }
 
-    /** Looks once; called several times a second by one thread. */
+    /** Runs the checks once. One thread calls this several times a second. */
     void look() {
         if (told || core.isClosed()) {
             return;
@@ -51,8 +54,8 @@ final class Supervisor {
     }
 
     /**
-     * A leader of an older version adds members by their names. One that has no past yet may take its name for its id, but
-     * Ratis cannot change the id of a server that runs.
+     * Handles a leader of an older version, which adds members by name instead of by Raft id. A member with an empty
+     * log may adopt its name as its id. It must then restart, because Ratis cannot change the id of a running server.
      */
     private @Nullable String unknownId(RaftServer.Division division) {
         if (division.getRaftLog().getNextIndex() > 0
@@ -63,7 +66,7 @@ final class Supervisor {
         try {
             DataFolder.knowByName(core.options().dataFolder());
         } catch (IOException e) {
-            return "the data folder cannot be written: " + e;
+            return "cannot write to the data directory: " + e;
         }
         return "member \"" + core.options().self().name()
                 + "\" is being added by a leader of an older version: start it"
@@ -93,7 +96,10 @@ final class Supervisor {
         return removed && System.nanoTime() - lastChange > SILENCE_NANOS ? removedMessage() : null;
     }
 
-    /** Why the division has closed. The others' order to shut down is told a moment after it was carried out. */
+    /**
+     * Explains why the division has closed; null if that is not known yet. Ratis reports an order to shut down only a
+     * moment after carrying it out.
+     */
     private @Nullable String closed(boolean removed) {
         FounderGate gate = core.raft().recipientCheck().founderGate();
         if (gate.isClosed() && core.machine().isDismissed()) {
@@ -109,13 +115,13 @@ final class Supervisor {
         }
         return System.nanoTime() - closedAt > ORDER_NANOS
                 ? "Ratis has closed the log of member \""
-                        + core.options().self().name() + "\"; the lines before say why. Start it again"
+                        + core.options().self().name() + "\"; see the preceding log lines for the reason. Start it again"
                 : null;
     }
 
     private String removedMessage() {
         return "member \"" + core.options().self().name()
-                + "\" was removed from the cluster. To add it again, empty its" + " data folder "
+                + "\" was removed from the cluster. To add it again, empty its data directory "
                 + core.options().dataFolder() + ", start it to join, and add it as a learner";
     }
 
@@ -124,16 +130,16 @@ final class Supervisor {
     }
 
     /**
-     * Whether there is a configuration without this member, which was in one before. A joiner receives the log, and with it
-     * configurations without itself, before it is in one; where the leader gave up waiting for it, it must stay, so that it
-     * can be added after all.
+     * Whether this member was in a configuration before and is not in the current one. A joining node receives the log,
+     * including configurations without itself, before it is added. If the leader gave up waiting for that node, the
+     * node must keep running so that it can be added later.
      */
     private boolean removed(RaftServer.Division division) {
         RaftConfiguration configuration = division.getRaftConf();
         Collection<RaftPeer> voters = configuration.getAllPeers(RaftPeerRole.FOLLOWER);
         Collection<RaftPeer> learners = configuration.getAllPeers(RaftPeerRole.LISTENER);
         boolean in = has(voters) || has(learners);
-        // A joiner starts in a configuration of its own, as a learner without voters.
+        // A joining node starts in a private configuration in which it is a learner and there are no voters.
         wasMember |= in && !voters.isEmpty();
         return wasMember && !voters.isEmpty() && !in;
     }

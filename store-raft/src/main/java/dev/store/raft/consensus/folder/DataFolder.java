@@ -22,14 +22,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member's data folder: whose it is ({@value #IDENTITY}), that only one process uses it ({@value #LOCK}), and whether
- * its state was found to differ from the others' ({@value #DIVERGED}).
+ * A member's data directory. Its files record which member owns it ({@value #IDENTITY}), ensure that only one process
+ * uses it ({@value #LOCK}), and mark a state that diverged from the other members' ({@value #DIVERGED}).
  *
- * <p>A node that starts on another node's folder, or on an older copy of it, could vote twice in one term or forget what
- * it acknowledged; so everything that is not surely its own is refused.
+ * <p>A node that starts on another node's directory, or on an older copy of it, could vote twice in one term or lose
+ * entries that it acknowledged. So a node refuses any directory that is not certainly its own.
  */
 public final class DataFolder implements AutoCloseable {
-    /** Format of everything below the folder. */
+    /** The format version of the directory's contents. */
     public static final int FORMAT = 1;
 
     static final String IDENTITY = "IDENTITY";
@@ -50,12 +50,12 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /**
-     * Who a folder belongs to.
+     * The owner of a data directory.
      *
-     * @param raftId id of the member in the log, see {@link RaftIds}
+     * @param raftId the member's id in the Raft log, see {@link RaftIds}
      */
     public record Identity(int format, String member, UUID groupId, long createdMs, String raftId) {
-        /** That of a member known by its name. */
+        /** The identity of a member whose Raft id is its name. */
         public Identity(int format, String member, UUID groupId, long createdMs) {
             this(format, member, groupId, createdMs, member);
         }
@@ -66,17 +66,17 @@ public final class DataFolder implements AutoCloseable {
         }
     }
 
-    /** The id in the log of the member that a folder in use belongs to. */
+    /** Reads the Raft id of the member that owns an initialized directory. */
     public static String raftId(Path folder) throws IOException {
         return read(folder.resolve(IDENTITY)).raftId();
     }
 
-    /** Where Ratis keeps its log. */
+    /** The storage directory of Ratis. */
     public static Path raftFolder(Path dataFolder) {
         return dataFolder.resolve("raft");
     }
 
-    /** Where the files of the log are. */
+    /** The directory that holds the log segments. */
     public static Path logFolder(ReplicaOptions options) {
         return raftFolder(options.dataFolder())
                 .resolve(options.groupId().toString())
@@ -84,9 +84,9 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /**
-     * Takes the folder into use, making it this member's if it is new or empty.
+     * Locks and checks the directory, and initializes it for this member if it is missing or empty.
      *
-     * @throws ReplicaException if it may not be used
+     * @throws ReplicaException if this member may not use it
      */
     public static DataFolder open(ReplicaOptions options, Clock clock) {
         Path folder = options.dataFolder();
@@ -102,7 +102,7 @@ public final class DataFolder implements AutoCloseable {
                 throw e;
             }
         } catch (IOException e) {
-            String message = "data folder " + folder + ": cannot be used: " + e;
+            String message = "data directory " + folder + ": cannot be used: " + e;
             throw e instanceof CharacterCodingException
                     ? new ReplicaException(message, e)
                     : ReplicaException.retryable(message, e);
@@ -121,12 +121,11 @@ public final class DataFolder implements AutoCloseable {
                 lock = channel.tryLock();
             }
         } catch (OverlappingFileLockException e) {
-            // Another replica in this very process.
+            // Another replica in this process holds the lock.
         }
         if (lock == null) {
             channel.close();
-            throw new ReplicaException("data folder " + folder + ": in use by another process (expected: one node for"
-                    + " each data folder)");
+            throw new ReplicaException("data directory " + folder + ": in use by another process (expected: one node for each data directory)");
         }
         return channel;
     }
@@ -136,38 +135,38 @@ public final class DataFolder implements AutoCloseable {
         Path file = folder.resolve(IDENTITY);
         if (!Files.exists(file)) {
             if (Files.exists(raftFolder(folder)) || Files.exists(folder.resolve("db"))) {
-                throw new ReplicaException("data folder " + folder + ": holds data but no file " + IDENTITY
-                        + " (expected: a folder made by this program, or an empty one)");
+                throw new ReplicaException("data directory " + folder + ": holds data but no file " + IDENTITY
+                        + " (expected: an empty directory, or one created by this program)");
             }
             String name = options.self().name();
             boolean joins = options.initialMembers().isEmpty();
             write(
                     folder,
                     new Identity(FORMAT, name, options.groupId(), clock.millis(), joins ? RaftIds.fresh(name) : name));
-            LOG.info("data folder {}: new, made for member \"{}\"", folder.toAbsolutePath(), name);
+            LOG.info("data directory {}: initialized for member \"{}\"", folder.toAbsolutePath(), name);
             return;
         }
         Identity identity = read(file);
         if (identity.format() > FORMAT) {
-            throw new ReplicaException("data folder " + folder + ": format " + identity.format()
-                    + " (expected: at most " + FORMAT + "); it was written by a newer version, start that one");
+            throw new ReplicaException("data directory " + folder + ": format " + identity.format()
+                    + " (expected: at most " + FORMAT + "); it was written by a newer version, so start that version");
         }
         if (!identity.member().equals(options.self().name())) {
-            throw new ReplicaException("data folder " + folder + ": belongs to member \"" + identity.member()
+            throw new ReplicaException("data directory " + folder + ": belongs to member \"" + identity.member()
                     + "\" (expected: \"" + options.self().name() + "\")");
         }
         if (!identity.groupId().equals(options.groupId())) {
-            throw new ReplicaException("data folder " + folder + ": belongs to cluster " + identity.groupId()
+            throw new ReplicaException("data directory " + folder + ": belongs to cluster " + identity.groupId()
                     + " (expected: " + options.groupId() + ")");
         }
         if (Files.exists(folder.resolve(DIVERGED))) {
-            throw new ReplicaException("data folder " + folder + ": its state differs from that of the other members ("
+            throw new ReplicaException("data directory " + folder + ": its state differs from that of the other members ("
                     + Files.readString(folder.resolve(DIVERGED)).strip() + "). Remove member \""
-                    + options.self().name() + "\" from the cluster, empty the folder, and add the member again");
+                    + options.self().name() + "\" from the cluster, empty the directory, and add the member again");
         }
     }
 
-    /** Makes the member of a folder known by its name, as the first members are. */
+    /** Sets the Raft id of the directory's member to its name, as for founding members. */
     public static void knowByName(Path folder) throws IOException {
         Identity known = read(folder.resolve(IDENTITY));
         write(folder, new Identity(known.format(), known.member(), known.groupId(), known.createdMs()));
@@ -219,14 +218,16 @@ public final class DataFolder implements AutoCloseable {
         return value;
     }
 
-    /** Notes that the state differs from the others', so that this member does not start again with it. */
+    /**
+     * Records that the state has diverged from the other members', so that this member does not start with it again.
+     */
     public static void markDiverged(Path folder, String figures) throws IOException {
         Folders.writeAtomically(folder.resolve(DIVERGED), (figures + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     @Override
     public void close() throws IOException {
-        // Closing the channel gives the lock back.
+        // Closing the channel releases the lock.
         channel.close();
     }
 }

@@ -14,18 +14,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How much room there is for the data folder. A member whose disk is full has to stop, and members of one size are full at the
- * same hour, without room to delete anything. So it says early that room is running out, and a leader takes nothing more that
- * needs some while there still is enough to delete and to compact: on its own disk, and on those of a majority.
+ * Monitors the free space of the data directory, and rejects writes when it runs out, like etcd's NOSPACE alarm.
+ *
+ * <p>A member with a full disk must shut down. Members with equal disks fill up at the same time, and then have no
+ * space left even to delete data. So a member warns early. The leader rejects writes that add data while there is still
+ * enough space to delete and compact, both on its own disk and on the disks of a majority.
  */
 public final class DiskSpace {
-    /** With less than this a member says so. */
+    /** Below this much free space, a member logs a warning. */
     static final long LOW_BYTES = 1L << 30;
 
-    /** With less than this a leader stores nothing more. A start needs half of it. */
+    /** Below this much free space, a leader rejects writes that add data. Startup needs half of it. */
     static final long SHORT_BYTES = 256L << 20;
 
-    /** Records of locks, services and leases are small, and what is held and alive must stay so. */
+    /** Record writes up to this size are always accepted, so that held locks, live services and leases are not lost. */
     private static final int SMALL_RECORD_BYTES = 4 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
@@ -35,7 +37,7 @@ public final class DiskSpace {
     private volatile long freeBytes = Long.MAX_VALUE;
     private volatile boolean refusing;
     private volatile boolean majorityAtRisk;
-    /** What was said last; used by the thread that looks. */
+    /** The last level that was logged. Used only by the checking thread. */
     private Level said = Level.ENOUGH;
 
     private enum Level {
@@ -44,7 +46,7 @@ public final class DiskSpace {
         SHORT
     }
 
-    /** Asks the file system, which may take its time. */
+    /** Queries the file system, which may block. */
     interface Probe {
         long freeBytes() throws IOException;
     }
@@ -58,17 +60,17 @@ public final class DiskSpace {
         this.probe = probe;
     }
 
-    /** Looks at the disk; called about once a second by one thread. */
+    /** Checks the free space. One thread calls this about once a second. */
     public void look() {
         long free;
         try {
             free = probe.freeBytes();
         } catch (IOException e) {
-            // A disk that is gone shows with the next write.
+            // If the disk is gone, the next write will fail and report it.
             return;
         }
         freeBytes = free;
-        // What was just made free by a compaction may be taken by the next one.
+        // Hysteresis: the next compaction may use up the space that the last one freed.
         refusing = free < (refusing ? SHORT_BYTES + SHORT_BYTES / 4 : SHORT_BYTES);
         Level level = refusing ? Level.SHORT : free < LOW_BYTES ? Level.LOW : Level.ENOUGH;
         if (level != said && (level.compareTo(said) > 0 || free > LOW_BYTES + LOW_BYTES / 4)) {
@@ -81,12 +83,12 @@ public final class DiskSpace {
         }
     }
 
-    /** Bytes free at the last look; 0 before the first one. */
+    /** The free bytes at the last check; 0 before the first check. */
     public long freeBytes() {
         return freeBytes == Long.MAX_VALUE ? 0 : freeBytes;
     }
 
-    /** What is wrong, for people; nothing if there is enough. */
+    /** The warning for the operator; empty if there is enough space. */
     public List<String> problems() {
         long free = freeBytes;
         return free < LOW_BYTES ? List.of(problem(free)) : List.of();
@@ -95,22 +97,25 @@ public final class DiskSpace {
     private String problem(long free) {
         return "disk: " + (free >> 20) + " MiB free for " + folder + " (expected: at least " + (LOW_BYTES >> 20)
                 + " MiB)"
-                + (refusing ? "; nothing more is stored until there is room" : "")
-                + ": enlarge the disk, or delete keys, then `store compact REVISION --physical`";
+                + (refusing ? "; writes that add data are rejected until space is freed" : "")
+                + ": enlarge the disk, or delete keys and then run `store compact REVISION --physical`";
     }
 
-    /** Whether this member has no room for anything new. */
+    /** Whether this member has too little space to accept new data. */
     public boolean isShort() {
         return refusing;
     }
 
-    /** What the other voters said last. Those that are short may be gone soon, and the cluster with them. */
+    /**
+     * Records how many other voters last reported a nearly full disk. They may soon shut down, and the quorum may be
+     * lost with them.
+     */
     public void heard(int voters, long othersShort) {
         long left = voters - othersShort - (refusing ? 1 : 0);
         majorityAtRisk = othersShort > 0 && 2 * left <= voters;
     }
 
-    /** Throws {@link ErrorCode#NO_SPACE} if a command needs room that there is not. */
+    /** Throws {@link ErrorCode#NO_SPACE} if a command adds data and there is too little space. */
     public void requireRoom(Command command) {
         if ((refusing || majorityAtRisk) && needsRoom(command)) {
             String whose = refusing ? "disk of the leader: " + (freeBytes >> 20) + " MiB free" : "disks: nearly full";

@@ -14,11 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What is done with whole folders of files, durably. */
+/** Operations on whole directories, including durable writes and syncs. */
 public final class Folders {
     private Folders() {}
 
-    /** Deletes a folder with everything in it; nothing happens if it does not exist. */
+    /** Deletes a directory recursively. Does nothing if it does not exist. */
     public static void delete(Path folder) throws IOException {
         if (!Files.exists(folder)) {
             return;
@@ -41,7 +41,7 @@ public final class Folders {
         });
     }
 
-    /** All files below a folder, in order of their paths. */
+    /** All files under a directory, sorted by path. */
     public static List<Path> files(Path folder) throws IOException {
         try (Stream<Path> walk = Files.walk(folder)) {
             return walk.filter(Files::isRegularFile).sorted().toList();
@@ -50,7 +50,7 @@ public final class Folders {
         }
     }
 
-    /** What lies directly in a folder, in order of names; nothing if it does not exist. */
+    /** The direct entries of a directory, sorted by name; empty if it does not exist. */
     public static List<Path> list(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
             return List.of();
@@ -60,7 +60,7 @@ public final class Folders {
         }
     }
 
-    /** Bytes of all files below a folder; files that vanish meanwhile count for nothing. */
+    /** The total size of the files under a directory. Files that are deleted meanwhile are not counted. */
     public static long bytes(Path folder) {
         long sum = 0;
         try {
@@ -74,9 +74,10 @@ public final class Folders {
     }
 
     /**
-     * Forces every file and folder below a folder, itself and its parent to disk. A file that has another name was forced under
-     * that one: RocksDB does so with a table before it uses it. Each force waits for the disk, whether there is anything to
-     * write or not, and a snapshot of some gigabytes has hundreds of tables, for which no entry is applied meanwhile.
+     * Syncs a directory, its parent, and all files and directories under it. A file with another hard link is skipped,
+     * because it was synced under that name: RocksDB syncs an SST file before using it. Skipping matters because each
+     * fsync waits for the disk even if there is nothing to write. A snapshot of some gigabytes has hundreds of SST
+     * files, and no entry is applied while they are synced.
      */
     public static void sync(Path folder) throws IOException {
         for (Path path : unforced(folder)) {
@@ -88,7 +89,7 @@ public final class Folders {
         }
     }
 
-    /** The files below a folder that have no other name, and all folders. */
+    /** The paths under a directory that need a sync: all directories, and the files with no other hard link. */
     static List<Path> unforced(Path folder) throws IOException {
         List<Path> found = new ArrayList<>();
         try (Stream<Path> walk = Files.walk(folder)) {
@@ -103,16 +104,16 @@ public final class Folders {
         return found;
     }
 
-    /** Forces one file or one folder's entries to disk. */
+    /** Syncs one file, or the entries of one directory. */
     public static void syncOne(Path path) throws IOException {
-        // A folder can be forced through a channel opened for reading, a file only through one opened for writing on
-        // some systems; on Linux reading is enough for both.
+        // A directory can be synced through a read-only channel. Some systems require a writable channel for a file,
+        // but on Linux read-only is enough for both.
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }
 
-    /** Writes a small file so that after a crash either the whole of it is there or nothing. */
+    /** Writes a small file atomically and durably: a crash never leaves a partial file. */
     public static void writeAtomically(Path file, byte[] content) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
         Files.write(temporary, content);

@@ -4,18 +4,18 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * The ids by which members know each other in the log.
+ * The ids of members in the Raft log.
  *
- * <p>A name may be given again: to a node with an empty folder in place of one whose disk was lost. Votes and acknowledged
- * entries are those of a folder, so whoever joins gets an id of its own: its name, and an end that no other folder has.
- * The members with which a cluster began, and those that joined under a version that knew no such ids, have their names.
+ * <p>A name can be reused, for a node with an empty directory that replaces one whose disk was lost. But votes and
+ * acknowledged entries belong to a data directory. So each joining node gets a unique id: its name plus a random
+ * suffix. The id of a founding member, or of a member that joined under a version without such ids, is just its name.
  */
 public final class RaftIds {
     private static final char MARK = '~';
 
     private RaftIds() {}
 
-    /** An id that nobody had before. */
+    /** Generates a new unique id. */
     static String fresh(String name) {
         return name + MARK + String.format("%08x", ThreadLocalRandom.current().nextInt());
     }
@@ -25,7 +25,7 @@ public final class RaftIds {
         return id.indexOf(MARK) < 0;
     }
 
-    /** The name in an id. */
+    /** The member name in an id. */
     public static String name(String id) {
         int mark = id.indexOf(MARK);
         return mark < 0 ? id : id.substring(0, mark);

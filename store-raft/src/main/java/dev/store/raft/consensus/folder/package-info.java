@@ -1,4 +1,4 @@
-/** A member's data folder: whose it is, its files, and the room that is left. */
+/** A member's data directory: its identity, its file operations and its free space. */
 @NullMarked
 package dev.store.raft.consensus.folder;
 

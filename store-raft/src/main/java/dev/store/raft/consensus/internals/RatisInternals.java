@@ -3,7 +3,10 @@ package dev.store.raft.consensus.internals;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 
-/** Private parts of Ratis, for traps that nothing public leads around. Whoever uses one says why, and has a test. */
+/**
+ * Reflective access to private members of Ratis, for defects that have no workaround in its public API. Each use must
+ * explain the defect and have a test.
+ */
 public final class RatisInternals {
     private RatisInternals() {}
 
@@ -48,6 +51,6 @@ public final class RatisInternals {
     }
 
     private static IllegalStateException changed(Class<?> type, String name, ReflectiveOperationException cause) {
-        return new IllegalStateException("Ratis was changed: " + type.getName() + "." + name, cause);
+        return new IllegalStateException("this version of Ratis has no accessible " + type.getName() + "." + name, cause);
     }
 }

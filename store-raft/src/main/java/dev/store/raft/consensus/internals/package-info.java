@@ -1,4 +1,4 @@
-/** The way to what Ratis does not offer. Beneath all other packages of consensus. */
+/** Reflective access to the internals of Ratis. This is the lowest layer of the consensus packages. */
 @NullMarked
 package dev.store.raft.consensus.internals;
 

@@ -9,11 +9,12 @@ import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * When a member that has just started campaigns, and how long it waits for votes.
+ * Sets the first election timeout of a starting member, and how long it then waits for votes.
  *
- * <p>Nobody leads while all members start together, so the first campaign may begin soon. Ratis 3.3.0 takes the time until then
- * also for how long it waits for the votes; but the first calls between processes that have just started take longer, and who
- * gives them up to ask again, in a new term, keeps himself and the others from being elected.
+ * <p>There is no leader when all members start together, so the first election may begin early. But Ratis 3.3.0 also
+ * uses the first election timeout as the timeout for the votes. The first RPCs between newly started processes take
+ * longer than that. A candidate that abandons them and retries in a new term prevents itself and the others from being
+ * elected.
  */
 public final class ElectionTimeouts {
     private static final Duration SOON_MIN = Duration.ofMillis(150);
@@ -27,17 +28,20 @@ public final class ElectionTimeouts {
         this.max = timings.electionMax();
     }
 
-    /** Settings with which a server is made. */
+    /** Sets the properties with which the Raft server is created. */
     public RaftProperties atStart(RaftProperties properties) {
         first(properties, shorter(SOON_MIN, min), shorter(SOON_MAX, max));
-        // Whoever oversleeps an election timeout by more sleeps it out once more (FollowerState.runImpl), as it may
-        // only have been
-        // stopped itself. On a machine short of CPU the 300 ms of Ratis are soon over.
+        // A follower that oversleeps its election timeout by more than this threshold waits for another timeout,
+        // because it may have been paused itself (FollowerState.runImpl). Ratis' default of 300 ms is soon exceeded on
+        // a machine short of CPU.
         RaftServerConfigKeys.setSleepDeviationThreshold(properties, millis(min));
         return properties;
     }
 
-    /** The server runs, and the time of its first campaign is fixed; votes are waited for as long as in any other. */
+    /**
+     * Restores the normal timeouts once the server runs and its first election is scheduled, so that it waits the usual
+     * time for votes.
+     */
     public void started(RaftProperties properties) {
         first(properties, min, max);
     }

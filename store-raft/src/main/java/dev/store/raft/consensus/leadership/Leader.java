@@ -15,7 +15,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the leader and calls it: this member itself, or another one. */
+/** Routes calls to the current leader, which is this member or a remote one. */
 public final class Leader {
     private final Supplier<RaftServer.Division> division;
     private final Leadership leadership;
@@ -37,15 +37,15 @@ public final class Leader {
     }
 
     /**
-     * Makes a call on the leader, and on the next one where the call can be made again.
+     * Makes a call on the leader, and retries it on the next leader if that is safe.
      *
-     * @param patience how long to look for a leader; as long as an election may take, callers hardly notice one
+     * @param patience how long to wait for a leader; if it covers an election, callers hardly notice a leader change
      */
     public <T> CompletableFuture<T> call(Duration patience, Function<MemberCalls, CompletableFuture<T>> call) {
         return call.apply(new LeadingMember(calls, patience));
     }
 
-    /** Makes a call on the leader, without trying again. Never throws. */
+    /** Makes a call on the leader without retries. Never throws. */
     public <T> CompletableFuture<T> callOnce(Function<MemberCalls, CompletableFuture<T>> call) {
         LeaderCalls.Target target = target();
         if (target == null) {

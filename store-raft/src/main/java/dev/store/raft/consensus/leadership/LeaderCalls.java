@@ -18,49 +18,60 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls on whichever member leads, until one answers or the caller's patience ends.
+ * Retries calls across leader changes, until a leader responds or the caller's timeout expires.
  *
- * <p>What surely was not received or not proposed is tried again, so that callers hardly notice a change of leader. Nor does
- * a call wait at a leader that hangs, whose connection says nothing of it: as soon as this member knows another one, the call
- * is made there too if that is safe, and otherwise ends with an unknown outcome.
+ * <p>A call that was certainly not received or not proposed is retried, so that callers hardly notice a leader change.
+ * A call also does not keep waiting for a hung leader whose connection stays open. As soon as this member learns of a
+ * new leader, the call is sent there too if that is safe. Otherwise it fails with an unknown outcome.
  */
 final class LeaderCalls {
     private static final Duration PAUSE = Duration.ofMillis(25);
 
-    /** How often it is looked who leads while calls are under way. */
+    /** How often the current leader is checked while calls are in flight. */
     private static final Duration LOOK = Duration.ofMillis(50);
 
-    /** A leader that only lost its office answers what it was asked; this long after it, it is taken to hang. */
+    /**
+     * A leader that has merely stepped down still responds to pending calls. After this long without a response, it is
+     * considered hung.
+     */
     private static final Duration LAST_WORDS = Duration.ofMillis(500);
 
     private final Supplier<@Nullable Target> leader;
     private final ScheduledExecutorService timer;
-    /** Calls that wait for another member. */
+    /** The calls that are waiting for a remote member. */
     private final Set<Call<?>> atOthers = ConcurrentHashMap.newKeySet();
-    /** Whether a look is due. */
+    /** Whether a leader check is scheduled. */
     private final AtomicBoolean watched = new AtomicBoolean();
 
     /**
-     * Who is called.
+     * The member that receives a call.
      *
-     * @param name its id in the log
-     * @param local whether it is this member, which sees by itself when it leads no more
+     * @param name its Raft id
+     * @param local whether it is this member, which notices by itself when it loses leadership
      */
     record Target(String name, MemberCalls calls, boolean local) {}
 
-    /** What happens if a call is made twice. */
+    /** Whether a call is safe to retry. */
     enum Repeat {
-        /** Nothing: it reads, or renews what was renewed. */
+        /** The call is idempotent: it reads, or renews leases. */
         HARMLESS,
-        /** The keyspace answers the second as the first; but whether the first was made may stay unknown. */
+        /**
+         * The keyspace deduplicates the call, and returns the first result to the retry. Whether the first attempt was
+         * applied may stay unknown.
+         */
         RECOGNISED,
-        /** The change may be made twice. */
+        /** A retry may apply the write twice. */
         HARMFUL,
-        /** The same; and it is worth waiting for whoever was asked, as the change takes long and may itself move the leader. */
+        /**
+         * A retry may apply the change twice. The call keeps waiting for the member that received it, because the
+         * change is slow and may itself move the leadership.
+         */
         AWAITED
     }
 
-    /** @param leader the known leader, or null */
+    /**
+     * @param leader supplies the known leader, or null
+     */
     LeaderCalls(Supplier<@Nullable Target> leader, ScheduledExecutorService timer) {
         this.leader = leader;
         this.timer = timer;
@@ -69,7 +80,7 @@ final class LeaderCalls {
     /**
      * Makes a call on the leader.
      *
-     * @param patience how long to look for a leader; one that was found may take longer
+     * @param patience how long to wait for a leader; the call itself may take longer
      */
     <T> CompletableFuture<T> call(
             Duration patience, Repeat repeat, Function<MemberCalls, CompletableFuture<T>> request) {
@@ -89,7 +100,7 @@ final class LeaderCalls {
         }
     }
 
-    /** Looks whether there is another leader than the one that calls wait at. */
+    /** Checks whether the leader has changed since the pending calls were sent. */
     private void look() {
         watched.set(false);
         if (atOthers.isEmpty()) {
@@ -102,10 +113,10 @@ final class LeaderCalls {
         }
     }
 
-    /** One try at one leader. */
+    /** One attempt of a call on one leader. */
     private static final class Attempt {
         final Target target;
-        /** When another leader was first seen, as {@link System#nanoTime}; only the one who looks uses it. */
+        /** When a different leader was first seen, from {@link System#nanoTime}. Used only by the checking thread. */
         long overtakenAt;
 
         boolean overtaken;
@@ -120,9 +131,9 @@ final class LeaderCalls {
         private final Repeat repeat;
         private final Function<MemberCalls, CompletableFuture<T>> request;
         private final CompletableFuture<T> result = new CompletableFuture<>();
-        /** The attempt whose failure decides how to go on; whoever takes it away goes on. */
+        /** The attempt whose failure decides the next step. The thread that clears this reference takes that step. */
         private final AtomicReference<@Nullable Attempt> current = new AtomicReference<>();
-        /** An attempt was given up that may have made the change. */
+        /** Whether an abandoned attempt may have applied the write. */
         private volatile boolean maybeDone;
 
         Call(long deadline, Repeat repeat, Function<MemberCalls, CompletableFuture<T>> request) {
@@ -151,7 +162,7 @@ final class LeaderCalls {
             }
             var unused = answer.whenComplete((value, failure) -> {
                 if (failure == null) {
-                    // Also if another leader was asked meanwhile: it is an answer all the same.
+                    // A response is valid even if the call was meanwhile sent to another leader.
                     atOthers.remove(this);
                     result.complete(value);
                 } else if (current.compareAndSet(attempt, null)) {
@@ -161,7 +172,7 @@ final class LeaderCalls {
             });
         }
 
-        /** Another look at who leads, while this call waits. */
+        /** Reacts to the current leader while this call is waiting. */
         void see(String leaderNow) {
             Attempt attempt = current.get();
             if (attempt == null || attempt.target.name().equals(leaderNow)) {
@@ -176,8 +187,8 @@ final class LeaderCalls {
                     result.completeExceptionally(new StoreException(
                             ErrorCode.OUTCOME_UNKNOWN,
                             "outcome unknown: member \"" + RaftIds.name(attempt.target.name())
-                                    + "\" was asked as the leader and does not answer; \"" + RaftIds.name(leaderNow)
-                                    + "\" leads now"));
+                                    + "\" received the request as the leader and has not responded; \"" + RaftIds.name(leaderNow)
+                                    + "\" is the leader now"));
                 } else {
                     maybeDone |= repeat == Repeat.RECOGNISED;
                     attempt();
@@ -197,7 +208,7 @@ final class LeaderCalls {
         private void failed(Attempt attempt, StoreException error) {
             boolean lost = error.code() == ErrorCode.OUTCOME_UNKNOWN
                     && (repeat == Repeat.HARMLESS || repeat == Repeat.RECOGNISED)
-                    // A leader that was cut off will not soon know another one; its callers may.
+                    // A partitioned leader will not soon learn of a new one, but its clients may.
                     && !attempt.target.local();
             if (lost) {
                 maybeDone |= repeat == Repeat.RECOGNISED;
@@ -229,7 +240,8 @@ final class LeaderCalls {
                     maybeDone && saysNothingOfBefore
                             ? new StoreException(
                                     ErrorCode.OUTCOME_UNKNOWN,
-                                    "outcome unknown: an earlier leader was asked and did not answer; since then: "
+                                    "outcome unknown: a previous leader received the request and did not"
+                                            + " respond; the retry failed with: "
                                             + error.getMessage())
                             : error);
         }

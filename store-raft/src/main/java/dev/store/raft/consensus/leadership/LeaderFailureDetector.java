@@ -16,21 +16,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives up a leader whose process has ended, sooner than by an election timeout.
+ * Detects that the leader's process has exited, and starts an election before the election timeout expires.
  *
- * <p>An election timeout must be long enough for a leader that pauses, or whose packets are lost; Ratis 3.3.0 moreover
- * sleeps it out a second time when the leader was heard during the first (FollowerState.runImpl). But where a process has
- * ended, its machine says so: it refuses connections to the port on which the leader listened. When a heartbeat is overdue,
- * that port refuses, and a majority misses the leader too, the one among them with the newest log campaigns at once.
+ * <p>An election timeout must be long enough for a leader that pauses or loses packets. In addition, Ratis 3.3.0 waits
+ * for a second timeout if it heard from the leader during the first (FollowerState.runImpl). But when a process has
+ * exited, its machine reports that by refusing connections to the leader's port. Three conditions must hold: a
+ * heartbeat is overdue, that port refuses connections, and a majority has also lost contact with the leader. The member
+ * of that majority with the most up-to-date log then starts an election at once.
  *
- * <p>A campaign is always safe; needless ones would disturb. So the majority is asked first, as in the vote before the vote
- * (Raft dissertation, section 9.6), and a leader is given up in this way once: if the campaign fails, the ordinary timeouts
- * decide.
+ * <p>An election is always safe, but a needless one is disruptive. So the majority is asked first, as in Pre-Vote (Raft
+ * dissertation, section 9.6). This is also tried only once per leader: if the election fails, the ordinary timeouts
+ * apply.
  */
 public final class LeaderFailureDetector {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderFailureDetector.class);
 
-    /** Who takes longer to say whether it misses the leader is counted as one that does not. */
+    /**
+     * The timeout for another member's follower status. A member that responds later counts as still in contact with
+     * the leader.
+     */
     private static final long ANSWER_MS = 150;
 
     private final Observer observer;
@@ -39,28 +43,28 @@ public final class LeaderFailureDetector {
     private long givenUpTerm;
     private final AtomicInteger campaigns = new AtomicInteger();
 
-    /** What this member sees of the others, and can do. */
+    /** The detector's access to this member and to the cluster. */
     public interface Observer {
-        /** How this member follows. */
+        /** This member's follower status. */
         Following own();
 
         /** The voters. */
         Quorum quorum();
 
-        /** How another member follows, at a moment after the call; never throws. */
+        /** Another member's follower status, sampled after the call. Never throws. */
         CompletableFuture<Following> following(String member);
 
         /**
-         * Campaigns, unless the leader is not the one of this term any more.
+         * Starts an election, unless the leader or the term has changed.
          *
-         * @return whether a campaign has begun
+         * @return whether an election was started
          */
         boolean campaign(Following own);
     }
 
     /**
-     * @param refuses whether a member's address refuses connections; may take a moment
-     * @param electionMin shortest election timeout; heartbeats come twice as often
+     * @param refuses tests whether a member's address refuses connections; may block briefly
+     * @param electionMin the minimum election timeout; the heartbeat interval is half of it
      */
     public LeaderFailureDetector(Observer observer, Predicate<String> refuses, Duration electionMin) {
         this.observer = observer;
@@ -101,7 +105,8 @@ public final class LeaderFailureDetector {
         }
         givenUpTerm = own.term();
         LOG.info(
-                "leader is gone: member={} leader={} term={} silent={}ms (its port refuses connections); campaigning",
+                "leader is down: member={} leader={} term={} silent={}ms (its port refuses connections);"
+                        + " starting an election",
                 RaftIds.name(own.member()),
                 RaftIds.name(own.leader()),
                 own.term(),
@@ -111,7 +116,7 @@ public final class LeaderFailureDetector {
         }
     }
 
-    /** Campaigns that were begun. */
+    /** The number of elections that this detector has started. */
     public int campaigns() {
         return campaigns.get();
     }
@@ -120,12 +125,13 @@ public final class LeaderFailureDetector {
         return !member.leader().isEmpty() && member.silentMs() >= overdueMs;
     }
 
-    /** This member, and the others who miss the same leader. */
+    /** Returns this member and the other voters that have lost contact with the same leader. */
     private List<Following> missing(Following own, Quorum quorum) {
         List<CompletableFuture<Following>> answers = new ArrayList<>();
         for (String voter : quorum.all()) {
             if (!voter.equals(own.member()) && !voter.equals(own.leader())) {
-                // A copy is limited in time, so that the call itself is not completed under its owner's feet.
+                // The timeout applies to a copy, so that it does not complete the future that belongs to the RPC
+                // client.
                 answers.add(observer.following(voter)
                         .copy()
                         .completeOnTimeout(own, ANSWER_MS, TimeUnit.MILLISECONDS)
@@ -142,7 +148,10 @@ public final class LeaderFailureDetector {
         return missing;
     }
 
-    /** All come to the same result, as no log grows without a leader. */
+    /**
+     * Picks the member with the most up-to-date log. All members pick the same one, because no log grows without a
+     * leader.
+     */
     private static String best(List<Following> members) {
         return members.stream()
                 .max(Comparator.comparingLong(Following::lastTerm)

@@ -3,14 +3,15 @@ package dev.store.raft.consensus.leadership;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether this member leads: it was elected and has applied everything of earlier terms. Ratis tells it so on one thread
- * and otherwise on another; a loss that overtakes the gain is recognised by its term.
+ * Tracks whether this member is the leader, meaning that it was elected and has applied all entries of earlier terms.
+ * Ratis reports the gain and the loss of leadership on different threads. A loss that is reported before its gain is
+ * detected by the term.
  */
 public final class Leadership {
-    /** A term in which this member leads. */
+    /** A term in which this member is the leader. */
     public record Term(long number) {}
 
-    /** Is told of gain and loss, in order, one at a time; must not block. */
+    /** Receives the gains and losses of leadership in order, one at a time. It must not block. */
     public interface Listener {
         void gained(long term);
 
@@ -24,7 +25,7 @@ public final class Leadership {
         this.listener = listener;
     }
 
-    /** The present term if this member leads in it. */
+    /** The current term if this member is its leader; otherwise null. */
     @Nullable
     public Term current() {
         return current;

@@ -17,12 +17,17 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Whichever member leads, called like any other; knows which calls may be made again when the leader changes. */
+/**
+ * A {@link MemberCalls} that sends each call to the current leader. It declares which calls are safe to retry after a
+ * leader change.
+ */
 final class LeadingMember implements MemberCalls {
     private final LeaderCalls calls;
     private final Duration patience;
 
-    /** @param patience how long to look for a leader */
+    /**
+     * @param patience how long to wait for a leader
+     */
     LeadingMember(LeaderCalls calls, Duration patience) {
         this.calls = calls;
         this.patience = patience;

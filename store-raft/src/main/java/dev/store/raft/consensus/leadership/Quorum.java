@@ -9,11 +9,11 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The voters of a configuration, by name. While the membership changes, a majority of the old and one of the new ones are
- * needed (Raft dissertation, section 4.3).
+ * The voters of a configuration, and the test for a quorum. During a membership change (joint consensus), a quorum
+ * needs a majority of both the old and the new voters (Raft dissertation, section 4.3).
  *
- * @param voters the present ones
- * @param previous those of before a change that is under way; else empty
+ * @param voters the current voters
+ * @param previous the old voters while a change is in progress; otherwise empty
  */
 public record Quorum(Set<String> voters, Set<String> previous) {
     public Quorum {
@@ -25,7 +25,7 @@ public record Quorum(Set<String> voters, Set<String> previous) {
         return new Quorum(names(configuration.getCurrentPeers()), names(configuration.getPreviousPeers()));
     }
 
-    /** All who have a say. */
+    /** The union of the old and the new voters. */
     public Set<String> all() {
         Set<String> all = new HashSet<>(voters);
         all.addAll(previous);

@@ -16,15 +16,15 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the keepalives of this member to the leader: at once while few calls are under way, else gathered into the next
- * one, by namespace. Thousands of clients with a lease each then cost a few calls and, where a renewal must be written
- * down, a few commands.
+ * Batches the keepalives that this member sends to the leader. A keepalive is sent at once while few calls are in
+ * flight. Otherwise it joins the next call for its namespace. Thousands of clients with one lease each then cost only a
+ * few calls, and only a few commands when the renewals must be logged.
  *
- * <p>A keepalive never joins a call that was sent before it came, so the time that the leader counts from is never earlier
- * than the keepalive. Those of one call share its failure too.
+ * <p>A keepalive never joins a call that was sent before it arrived, so the leader never counts the TTL from a time
+ * before the keepalive. If a call fails, all its keepalives fail.
  */
 public final class SharedKeepAlives {
-    /** Two, so that those who need no entry of the log seldom wait for one. */
+    /** Two calls, so that keepalives that need no log entry seldom wait behind a call that does. */
     static final int CALLS_UNDER_WAY = 2;
 
     private final BiFunction<String, List<Long>, CompletableFuture<KeepAliveReply>> leader;
@@ -32,19 +32,19 @@ public final class SharedKeepAlives {
     private final long overtakenAfterMs;
 
     private final Object lock = new Object();
-    /** By namespace, the one that has waited for longest first; guarded by the lock. */
+    /** The queued keepalives by namespace, with the longest-waiting namespace first. Guarded by the lock. */
     private final Map<String, List<Waiting>> waiting = new LinkedHashMap<>();
 
     private int underWay;
 
     private record Waiting(List<Long> leaseIds, CompletableFuture<KeepAliveReply> reply) {}
 
-    /** One call, and who shares it. */
+    /** One call to the leader, with the keepalives that share it. */
     private static final class Round {
         final String namespace;
         final List<Waiting> sharers;
         volatile @Nullable ScheduledFuture<?> overtaking;
-        /** Whether the next call waits for this one no more; guarded by the lock. */
+        /** Whether this call has released its in-flight slot. Guarded by the lock. */
         boolean left;
 
         Round(String namespace, List<Waiting> sharers) {
@@ -60,8 +60,8 @@ public final class SharedKeepAlives {
     }
 
     /**
-     * @param leader makes one call on the leader; a failure is one of the future
-     * @param overtakenAfter how long others wait for a call: another leader may answer theirs
+     * @param leader makes one call on the leader, and reports failures through the future
+     * @param overtakenAfter how long a call may delay the next one, which a new leader might serve
      */
     public SharedKeepAlives(
             BiFunction<String, List<Long>, CompletableFuture<KeepAliveReply>> leader,
@@ -89,7 +89,7 @@ public final class SharedKeepAlives {
         return keepalive.reply;
     }
 
-    /** Takes those of one namespace into a call, if there is room for one; called with the lock. */
+    /** Moves the keepalives of one namespace into a new call, if a slot is free. The caller holds the lock. */
     private @Nullable Round begin() {
         if (underWay == CALLS_UNDER_WAY || waiting.isEmpty()) {
             return null;
@@ -131,7 +131,7 @@ public final class SharedKeepAlives {
             if (overtaking != null) {
                 overtaking.cancel(false);
             }
-            // First the next call, so that it is under way while these are answered.
+            // Send the next call first, so that it is in flight while these keepalives are completed.
             leave(round);
             if (failure == null) {
                 answer(round, reply);

@@ -1,4 +1,4 @@
-/** Who leads: elections, the detection of a leader that failed, and calls on whichever member leads. */
+/** Leadership: election timeouts, detection of a failed leader, and routing of calls to the current leader. */
 @NullMarked
 package dev.store.raft.consensus.leadership;
 

@@ -6,14 +6,15 @@ import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.util.AwaitToRun;
 
 /**
- * The thread that drops segments of the log from memory. Ratis 3.3.0 waits for its end while it holds the log's write lock, which
- * that thread may be waiting for (SegmentedRaftLog.close). Each new term begins a segment and so wakes the thread: a member that
- * stops just after the leader would never close its files.
+ * Stops the Ratis thread that evicts log segments from memory, to avoid a deadlock at shutdown. Ratis 3.3.0 joins that
+ * thread while it holds the log's write lock, which the thread may be waiting for (SegmentedRaftLog.close). Each new
+ * term starts a segment and so wakes the thread. A member that stops just after the leader would therefore never close
+ * its files.
  */
 public final class CacheEviction {
     private CacheEviction() {}
 
-    /** Ends it; to be called before the log is closed, and without its lock. */
+    /** Stops the thread. Call this before the log is closed, and without holding its lock. */
     public static void end(RaftLog log) {
         ((AwaitToRun) RatisInternals.read(log, SegmentedRaftLog.class, "cacheEviction")).close();
     }

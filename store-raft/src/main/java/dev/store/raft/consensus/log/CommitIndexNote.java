@@ -11,12 +11,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A note of how far this member knew the log to be committed, beside the log: what is committed here is on this disk, and
- * stays in the log or a snapshot. A log that ends before it has lost what was acknowledged, whoever leads by then.
+ * A marker file, outside the log, with the highest commit index that this member has seen. An entry that is committed
+ * here is on this disk, and stays in the log or in a snapshot. A log that ends before this index has therefore lost
+ * acknowledged entries, whichever member is the leader by then.
  *
- * <p>Ratis 3.3.0 deletes an open segment whose first block reads as zeros (LogSegment.readSegmentFile), and the leader then
- * waits for ever for the entries that this member had acknowledged to it. The note is written now and then and not synced:
- * it may be old, and never says more than what was synced before.
+ * <p>Ratis 3.3.0 deletes an open segment whose first block reads as zeros (LogSegment.readSegmentFile). The leader then
+ * waits forever for the entries that this member had acknowledged. The marker is written periodically and is not
+ * synced. It may be stale, but it is never ahead of what was synced to the log.
  */
 public final class CommitIndexNote {
     private static final Logger LOG = LoggerFactory.getLogger(CommitIndexNote.class);
@@ -27,7 +28,7 @@ public final class CommitIndexNote {
     private long noted;
 
     /**
-     * @param committed the commit index that this member knows
+     * @param committed supplies the commit index that this member knows
      */
     public CommitIndexNote(Path dataFolder, LongSupplier committed) {
         this.file = dataFolder.resolve(FILE);
@@ -35,7 +36,7 @@ public final class CommitIndexNote {
         this.noted = read(dataFolder);
     }
 
-    /** The commit index that was noted in a data folder; -1 if there is none that reads. */
+    /** Reads the commit index from the marker in a data directory; -1 if the marker is missing or invalid. */
     public static long read(Path dataFolder) {
         Path file = dataFolder.resolve(FILE);
         try {
@@ -46,7 +47,7 @@ public final class CommitIndexNote {
         }
     }
 
-    /** Notes the present commit index, if it is a new one. */
+    /** Writes the current commit index if it has advanced. */
     public void look() {
         long now = committed.getAsLong();
         if (now <= noted) {
@@ -59,7 +60,7 @@ public final class CommitIndexNote {
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             noted = now;
         } catch (IOException e) {
-            LOG.warn("{}: the commit index is not noted: {}", file, e.toString());
+            LOG.warn("{}: cannot record the commit index: {}", file, e.toString());
         }
     }
 

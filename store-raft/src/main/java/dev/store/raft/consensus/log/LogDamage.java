@@ -11,8 +11,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the damage for which Ratis refuses to open the log: what Ratis 3.3.0 says of it names neither the file nor the place
- * ({@code SegmentedRaftLogReader.decodeEntry}). The open file has been looked at before, by {@link LogTailRepair}.
+ * Locates the corruption that makes Ratis refuse to open the log. The error of Ratis 3.3.0 names neither the file nor
+ * the offset ({@code SegmentedRaftLogReader.decodeEntry}). Only closed segments are searched, because
+ * {@link LogTailRepair} has already checked the open one.
  */
 public final class LogDamage {
     private static final Pattern CLOSED = Pattern.compile("log_(\\d+)-(\\d+)");
@@ -20,7 +21,7 @@ public final class LogDamage {
 
     private LogDamage() {}
 
-    /** Says where the closed files of a log are damaged, and what to do; null if they are not. */
+    /** Describes where the closed segments are damaged, and what to do; null if they are intact. */
     public static @Nullable String find(Path logFolder, String member) {
         try {
             List<Path> files = Folders.list(logFolder).stream()
@@ -32,9 +33,10 @@ public final class LogDamage {
                 String damage = damage(file);
                 if (damage != null) {
                     return damage
-                            + ". What it held may be lost on this member, and is on the others: store member remove "
-                            + member + "; then empty the data folder, start the node with cluster.join: true, and store"
-                            + " member add " + member;
+                            + ". Its entries may be lost on this member, but the other members have them."
+                                    + " Run store member remove "
+                            + member + "; then empty the data directory, start the node with cluster.join: true,"
+                                    + " and run store member add " + member;
                 }
             }
             return null;

@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Refuses a log that ends before what this member had, as when somebody has taken it away: with it went the memory of votes and
- * of what was acknowledged.
+ * Refuses a log that ends before an index that this member once had, for example because its files were deleted. Such a
+ * member has lost its record of votes and acknowledged entries.
  */
 public final class LogEnd {
     private static final Pattern CLOSED_FILE = Pattern.compile("log_\\d+-(\\d+)");
@@ -19,10 +19,11 @@ public final class LogEnd {
     private LogEnd() {}
 
     /**
-     * Looks before Ratis begins, since a member that has begun may vote.
+     * Checks that the log reaches the recorded commit index. This runs before Ratis starts, because a started member
+     * may vote.
      *
-     * @param lastInOpenFile log index; -1 for none
-     * @param snapshotIndex of the newest snapshot; -1 for none
+     * @param lastInOpenFile the last index in the open segment; -1 for none
+     * @param snapshotIndex the index of the latest snapshot; -1 for none
      */
     public static void requireCommitted(ReplicaOptions options, long lastInOpenFile, long snapshotIndex)
             throws IOException {
@@ -33,17 +34,17 @@ public final class LogEnd {
                 reached = Math.max(reached, Long.parseLong(closed.group(1)));
             }
         }
-        require(options, "this member knew as committed", CommitIndexNote.read(options.dataFolder()), reached);
+        require(options, "this member has recorded commit", CommitIndexNote.read(options.dataFolder()), reached);
     }
 
-    /** Throws if a log index that was known lies beyond what log and snapshots reach. */
+    /** Throws if a previously known index is beyond the end of the log and the snapshots. */
     public static void require(ReplicaOptions options, String what, long index, long reached) {
         if (index > reached) {
-            throw new ReplicaException("data folder " + options.dataFolder() + ": " + what + " index " + index
+            throw new ReplicaException("data directory " + options.dataFolder() + ": " + what + " index " + index
                     + ", but the log ends at " + reached + " (expected: at least " + index
                     + "). The log was lost or replaced: remove member \""
                     + options.self().name()
-                    + "\" from the cluster, empty the folder, and add the member again");
+                    + "\" from the cluster, empty the directory, and add the member again");
         }
     }
 }

@@ -5,22 +5,22 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Forces the names of the files in the folder of the log to disk. Ratis 3.3.0 forces the files only, so that after a loss of
- * power the note of a vote may be the one before, or a new file of the log gone.
+ * Syncs the log directory, so that its file names are durable. Ratis 3.3.0 syncs only the files. After a power loss,
+ * the stored vote could be the previous one, or a new segment could be missing.
  */
 final class LogFolderNames {
-    /** A folder that changed this recently may change again without another time stamp. */
+    /** A directory that changed this recently may change again without getting a new modification time. */
     private static final long SAME_STAMP_MILLIS = 20;
 
     private final Path folder;
-    /** Time stamp of the folder when it was forced last. */
+    /** The directory's modification time at the last sync. */
     private long forced = -1;
 
     LogFolderNames(Path folder) {
         this.folder = folder;
     }
 
-    /** Forces what has changed; costs a look at the time stamp if nothing has. Called by one thread. */
+    /** Syncs the directory if it has changed; otherwise this costs only a stat. Called by one thread. */
     void force() throws IOException {
         long changed = folder.toFile().lastModified();
         if (changed != forced || Math.abs(System.currentTimeMillis() - changed) < SAME_STAMP_MILLIS) {
@@ -29,7 +29,7 @@ final class LogFolderNames {
         }
     }
 
-    /** Forces what has changed, whatever the time stamp says; called by any thread. */
+    /** Syncs the directory regardless of its modification time. Any thread may call this. */
     void forceAlways() throws IOException {
         Folders.syncOne(folder);
     }

@@ -4,30 +4,33 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 
-/** What the followers that are being brought up to date will still ask the log of this leader for. */
+/** Tracks the log entries that lagging followers still need from this leader, so that they are not purged. */
 public final class LogNeeds {
-    /** Of a follower that needs nothing, or does not answer. */
+    /** The index for a follower that needs no entries or is unresponsive. */
     public static final long NOTHING = Long.MAX_VALUE;
 
     private final List<LongSupplier> followers = new CopyOnWriteArrayList<>();
 
     /**
-     * Counts a follower in until the answer is closed.
+     * Registers a follower until the returned handle is closed.
      *
-     * @param firstWanted first log index that it will ask for, or {@link #NOTHING}
+     * @param firstWanted supplies the first log index that the follower needs, or {@link #NOTHING}
      */
     public Entry add(LongSupplier firstWanted) {
         followers.add(firstWanted);
         return () -> followers.remove(firstWanted);
     }
 
-    /** One follower. */
+    /** The registration of one follower. */
     public interface Entry extends AutoCloseable {
         @Override
         void close();
     }
 
-    /** The first index from a place on that any follower will ask for; one that needs more is sent a snapshot anyway. */
+    /**
+     * The lowest index at or after {@code logStart} that a follower needs. A follower that needs earlier entries gets a
+     * snapshot anyway.
+     */
     long firstFrom(long logStart) {
         return followers.stream()
                 .mapToLong(LongSupplier::getAsLong)

@@ -8,8 +8,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the records in a file of the Raft log: {@code RaftLog1}, then records of varint length, {@code LogEntryProto} and the
- * CRC-32C of both, then zeros.
+ * Parses the records of a Raft log segment. A segment is the header {@code RaftLog1}, then records, then zeros. A
+ * record is a varint length, a {@code LogEntryProto}, and the CRC-32C of both.
  */
 public final class LogRecords {
     private static final int MAX_RECORD_BYTES = 8 << 20;
@@ -18,17 +18,17 @@ public final class LogRecords {
     private static final int INDEX_TAG = LogEntryProto.INDEX_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_VARINT;
 
     private final byte[] bytes;
-    /** Behind the varint that was read last. */
+    /** The offset after the last varint that was read. */
     private int at;
 
     public LogRecords(byte[] bytes) {
         this.bytes = bytes;
     }
 
-    /** One record that reads: its log index, and where the next one begins. */
+    /** A valid record: its log index, and the offset of the next record. */
     public record Frame(long index, int end) {}
 
-    /** The record at a place; null if there is none whose checksum holds. */
+    /** Reads the record at an offset; null if there is none with a valid checksum. */
     @Nullable
     public Frame read(int start) {
         int end = end(start);
@@ -50,10 +50,11 @@ public final class LogRecords {
     }
 
     /**
-     * Where the first record begins that reads and belongs behind an index; -1 if there is none.
+     * Returns the offset of the first valid record with an index above {@code lastIndex}; -1 if there is none.
      *
-     * <p>Any byte may be the beginning, and nearly any can be read as a length. A checksum over so many bytes for each of them
-     * took a minute for a value of some megabytes, so it is only computed where the lengths inside fit each other.
+     * <p>A record may start at any byte, and nearly any byte parses as a length. Computing a checksum at every offset
+     * took a minute for a value of some megabytes. So the checksum is computed only where the record's inner lengths
+     * are consistent.
      */
     int firstAfter(int from, long lastIndex) {
         for (int start = from; start < bytes.length; start++) {
@@ -67,7 +68,7 @@ public final class LogRecords {
         return -1;
     }
 
-    /** The highest index in any record that reads, from the beginning of one of them on. */
+    /** The highest index of any valid record, starting from the record at {@code start}. */
     long lastIndexFrom(int start) {
         long last = -1;
         for (int next = start; next >= 0; next = firstAfter(next, last)) {
@@ -80,7 +81,10 @@ public final class LogRecords {
         return last;
     }
 
-    /** Whether a term and an index behind the last one come first, and then one part that fills the rest. */
+    /**
+     * Whether the bytes look like an entry: a term, an index above {@code lastIndex}, and one field that fills the
+     * rest.
+     */
     private boolean mayBeEntryAfter(int start, long lastIndex) {
         int end = end(start) - CHECKSUM_BYTES;
         if (end < 0 || at >= end || bytes[at++] != TERM_TAG || varint() < 0) {
@@ -97,7 +101,10 @@ public final class LogRecords {
         return rest >= 0 && at + rest == end;
     }
 
-    /** Where the record at a place would end by its length, with {@link #at} behind that length; -1 if that cannot be. */
+    /**
+     * The end offset of the record at {@code start} according to its length; -1 if that is impossible. Leaves
+     * {@link #at} after the length.
+     */
     private int end(int start) {
         at = start;
         long length = varint();
@@ -105,7 +112,7 @@ public final class LogRecords {
         return length <= 0 || length > MAX_RECORD_BYTES || end > bytes.length ? -1 : (int) end;
     }
 
-    /** The number at {@link #at}, which moves behind it; -1 if there is none. */
+    /** Reads the varint at {@link #at} and advances past it; -1 if there is none. */
     private long varint() {
         long value = 0;
         for (int shift = 0; shift < Long.SIZE && at < bytes.length; shift += 7) {
