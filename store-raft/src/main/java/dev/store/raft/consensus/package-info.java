@@ -1,4 +1,7 @@
-/** Consensus by Apache Ratis: proposing, the read barrier, snapshots and membership. */
+/**
+ * Raft consensus on Apache Ratis: proposals, linearizable reads, snapshots and membership. No code outside this package
+ * and its subpackages uses Ratis.
+ */
 @NullMarked
 package dev.store.raft.consensus;
 

@@ -10,9 +10,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How far the log is cut after a snapshot. Ratis counts entries only, and 10,000 of them may be gigabytes; nor does it know
- * that a follower which was just sent a snapshot needs the log from there on, without which it would be sent the next one,
- * again and again.
+ * Decides how far the log is purged after a snapshot. Ratis counts only entries, and 10,000 entries may be gigabytes.
+ * Ratis also does not know that a follower that has just received a snapshot needs the log from there on. Without those
+ * entries, the follower would get one snapshot after another.
  */
 public final class LogRetention {
     private static final long NONE = -1;
@@ -22,12 +22,12 @@ public final class LogRetention {
     private final long entriesKept;
     private final long bytesKept;
     private final LogNeeds needs;
-    /** What Ratis has as the index of its snapshot: told a lower one, it closes the log of this member. */
+    /** The index that Ratis holds as its snapshot index. If it is given a lower one, it closes this member's log. */
     private long known = NONE;
 
     /**
-     * @param entriesKept entries kept before a snapshot
-     * @param bytesKept most bytes of them
+     * @param entriesKept the number of entries retained before a snapshot
+     * @param bytesKept the maximum size of those entries
      */
     public LogRetention(Path logFolder, long entriesKept, long bytesKept, LogNeeds needs) {
         this.logFolder = logFolder;
@@ -36,15 +36,17 @@ public final class LogRetention {
         this.needs = needs;
     }
 
-    /** A file of the log that is written no more. */
+    /** A closed log segment. */
     private record Closed(long first, long last, long bytes) {}
 
-    /** Ratis goes on from this snapshot: at a start, or after one of another member was installed. */
+    /**
+     * Records the snapshot from which Ratis continues: at startup, or after another member's snapshot was installed.
+     */
     public void goOnFrom(long snapshotIndex) {
         known = snapshotIndex;
     }
 
-    /** The last log index that can go after a snapshot; -1 if none can. Called by the thread that applies. */
+    /** Returns the last log index that can be purged after a snapshot; -1 for none. Called by the apply thread. */
     public long cut(long snapshotIndex, long snapshotBytes) throws IOException {
         long cut = wanted(snapshotIndex, snapshotBytes);
         if (cut < known) {
@@ -66,11 +68,11 @@ public final class LogRetention {
         if (needed >= wanted) {
             return wanted;
         }
-        // Whoever takes the log more slowly than it grows by as much as the state is better off with a new snapshot.
+        // A follower that lags by more bytes than the size of the state is better served by a new snapshot.
         return Math.min(wanted, Math.max(needed, beyond(files, Math.max(bytesKept, snapshotBytes))));
     }
 
-    /** The last index in the newest file that is too much; -1 if there is none. */
+    /** The last index of the newest segment that exceeds the byte budget; -1 if there is none. */
     private static long beyond(List<Closed> newestFirst, long bytes) {
         long sum = 0;
         for (Closed file : newestFirst) {

@@ -5,14 +5,14 @@ import java.nio.file.Path;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
-/** What must be on disk before entries of the log are synced there. */
+/** Performs the extra syncs that must precede a sync of log entries, or a vote. */
 public final class LogSyncs {
     private final LogFolderNames names;
     private final SyncNote note;
     private final LogSource source;
     private @Nullable RaftLog log;
 
-    /** The log, which does not exist yet when the state machine begins. */
+    /** Supplies the log, which does not exist yet when the state machine starts. */
     public interface LogSource {
         RaftLog log() throws IOException;
     }
@@ -23,7 +23,7 @@ public final class LogSyncs {
         this.source = source;
     }
 
-    /** All that was written up to a log index is about to be synced; called by the thread that writes the log. */
+    /** Prepares for a sync of all entries up to an index. Called by the log writer thread. */
     public void before(long written) throws IOException {
         RaftLog open = log;
         if (open == null) {
@@ -34,7 +34,7 @@ public final class LogSyncs {
         names.force();
     }
 
-    /** A vote was noted, and is about to count; called by any thread. */
+    /** Makes a stored vote durable before it is sent. Any thread may call this. */
     public void vote() throws IOException {
         names.forceAlways();
     }

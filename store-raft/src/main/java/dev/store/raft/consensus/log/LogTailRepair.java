@@ -14,13 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the open file of the Raft log before Ratis does, because Ratis' own policies are both wrong after a loss of
- * power: one refuses a record that was half written, which is harmless, and the other silently drops everything after any
- * damage, which may be acknowledged.
+ * Repairs a torn write at the end of the open log segment, before Ratis reads it. Both of Ratis' own corruption
+ * policies are wrong after a power loss. One refuses a partly written record, which is harmless. The other silently
+ * drops everything after any damage, which may include acknowledged entries.
  *
- * <p>A record that does not read is cut off if nothing valid follows it: it was being written when the power went, so it
- * was never acknowledged. Where something valid follows, the damage lies in the middle of what may be acknowledged, and
- * the member must not start, unless all of it was being synced together ({@link SyncNote}).
+ * <p>An invalid record is truncated if no valid record follows it: it was being written when the power failed, so it
+ * was never acknowledged. If a valid record follows, the damage is in the middle of entries that may be acknowledged,
+ * and the member must not start. The exception is when all those entries belonged to one unfinished sync
+ * ({@link SyncNote}).
  */
 public final class LogTailRepair {
     private static final Logger LOG = LoggerFactory.getLogger(LogTailRepair.class);
@@ -30,10 +31,10 @@ public final class LogTailRepair {
     private LogTailRepair() {}
 
     /**
-     * Repairs the open file of a log, if there is one.
+     * Repairs the open segment of a log, if there is one.
      *
-     * @return the last log index in it; -1 if there is none
-     * @throws ReplicaException if it is damaged in a way that cannot be repaired
+     * @return the last log index in the segment; -1 if there is none
+     * @throws ReplicaException if the damage cannot be repaired
      */
     public static long repair(Path logFolder, String member) throws IOException {
         long last = -1;
@@ -49,13 +50,13 @@ public final class LogTailRepair {
     }
 
     /**
-     * Sets the open file of a log aside if it ends before the newest snapshot, which holds everything in it: its end was
-     * lost, since nothing is applied that is not in the log of this member. Ratis 3.3.0 drops the closed files then, but
-     * goes on writing to the open one, where each entry is refused for the gap before it
+     * Quarantines the open segment if it ends before the latest snapshot, which covers all its entries. The segment's
+     * end must have been lost, because a member applies only entries that are in its log. Ratis 3.3.0 then drops the
+     * closed segments but keeps writing to the open one, which rejects every entry because of the gap
      * (SegmentedRaftLog.loadLogSegments).
      *
-     * @param last log index in the open file, as its repair told; -1 for none
-     * @param snapshotIndex log index of the snapshot; -1 for none
+     * @param last the last index in the open segment, as returned by {@link #repair}; -1 for none
+     * @param snapshotIndex the index of the snapshot; -1 for none
      */
     public static void setAsideCovered(Path logFolder, long last, long snapshotIndex) throws IOException {
         if (last < 0 || last >= snapshotIndex) {
@@ -66,7 +67,7 @@ public final class LogTailRepair {
                 Files.move(file, Quarantine.covered(file, last));
                 Folders.syncOne(logFolder);
                 LOG.warn(
-                        "{}: ends at log index {}, before the snapshot at {} that holds all of it; set aside",
+                        "{}: ends at log index {}, and is covered by the snapshot at {}; moved aside",
                         file,
                         last,
                         snapshotIndex);
@@ -78,7 +79,7 @@ public final class LogTailRepair {
         byte[] bytes = Files.readAllBytes(file);
         if (bytes.length < HEADER.length || !Arrays.equals(bytes, 0, HEADER.length, HEADER, 0, HEADER.length)) {
             refuseContent(file, bytes, member);
-            // Ratis itself accepts a header that is only partly written, and refuses every other one.
+            // Ratis itself accepts a partly written header, and refuses any other invalid header.
             return -1;
         }
         LogRecords records = new LogRecords(bytes);
@@ -102,11 +103,14 @@ public final class LogTailRepair {
                     + " acknowledged may be lost on this member. " + replace(member));
         }
         truncate(file, at);
-        LOG.warn("{}: half a record after log index {} cut off at byte {}", file, lastIndex, at);
+        LOG.warn("{}: torn record after log index {} truncated at byte {}", file, lastIndex, at);
         return lastIndex;
     }
 
-    /** Whether nothing behind an index can have been acknowledged, though whole records are there. */
+    /**
+     * Whether the entries after {@code lastWhole} belonged to an unfinished sync, so that even the valid ones were
+     * never acknowledged.
+     */
     private static boolean neverSynced(Path file, long lastWhole, long lastSeen) {
         Path folder = file.getParent();
         String first = file.getFileName().toString().substring(OPEN_PREFIX.length());
@@ -115,21 +119,22 @@ public final class LogTailRepair {
     }
 
     /**
-     * The header is synced before the first record is written. Of a file without one Ratis 3.3.0 reads nothing, and then
-     * deletes it (LogSegment.readSegmentFile), whatever follows.
+     * Refuses a segment with content but no valid header, because the header is synced before the first record is
+     * written. Ratis 3.3.0 would read nothing from such a file and then delete it, whatever it holds
+     * (LogSegment.readSegmentFile).
      */
     private static void refuseContent(Path file, byte[] bytes, String member) {
         int header = Math.min(bytes.length, HEADER.length);
         if (!isZero(bytes, header)) {
             throw new ReplicaException(
-                    file + ": has no whole header (expected: RaftLog1), but content after it. Records"
-                            + " that were acknowledged may be lost on this member. " + replace(member));
+                    file + ": has content but no valid header (expected: RaftLog1). Records that were"
+                            + " acknowledged may be lost on this member. " + replace(member));
         }
     }
 
     private static String replace(String member) {
         return "Remove member \"" + member
-                + "\" from the cluster, empty its data folder, start it to join, and add it again";
+                + "\" from the cluster, empty its data directory, start it to join, and add it again";
     }
 
     private static boolean isZero(byte[] bytes, int from) {
@@ -142,7 +147,7 @@ public final class LogTailRepair {
     }
 
     private static void truncate(Path file, int length) throws IOException {
-        // What is cut off is kept, so that nothing is ever destroyed by a repair.
+        // The truncated bytes are kept, so that a repair never destroys data.
         byte[] bytes = Files.readAllBytes(file);
         Path kept = Quarantine.cut(file, length);
         Files.write(kept, Arrays.copyOfRange(bytes, length, bytes.length));
@@ -156,7 +161,7 @@ public final class LogTailRepair {
         }
     }
 
-    /** The log indexes in a file, for tests and diagnosis. */
+    /** The log indexes in a segment, for tests and diagnosis. */
     static List<Long> indexes(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         LogRecords records = new LogRecords(bytes);

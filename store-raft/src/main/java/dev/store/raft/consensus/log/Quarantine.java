@@ -10,32 +10,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a repair of the log takes out of it: kept beside the log, so that nothing is destroyed that somebody may want to look
- * at, but not for ever, since each loss of power may leave a file.
+ * Keeps the bytes that a repair removes from the log in files next to it, so that an operator can inspect them. Old
+ * files are deleted, because each power loss may leave one.
  */
 public final class Quarantine {
-    /** The newest so many are kept. */
+    /** The number of files that are kept. */
     static final int KEPT = 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(Quarantine.class);
-    /** The end of a file that was cut off. */
+    /** The prefix for the truncated end of a segment. */
     private static final String CUT = "cut-";
-    /** A whole file whose content a snapshot holds. */
+    /** The prefix for a whole segment that a snapshot covers. */
     private static final String COVERED = "covered-";
 
     private Quarantine() {}
 
-    /** Where the end of a file from this byte on is kept. */
+    /** The quarantine file for the end of a segment, from the given offset. */
     static Path cut(Path file, int from) {
         return file.resolveSibling(CUT + file.getFileName() + "-" + from);
     }
 
-    /** Where a file that ends with this log index is kept. */
+    /** The quarantine file for a whole segment that ends at the given log index. */
     static Path covered(Path file, long lastIndex) {
         return file.resolveSibling(COVERED + file.getFileName() + "-" + lastIndex);
     }
 
-    /** Deletes all but the newest. */
+    /** Deletes all but the newest {@value #KEPT} quarantine files. */
     public static void deleteOld(Path logFolder) throws IOException {
         List<Path> newestFirst = Folders.list(logFolder).stream()
                 .filter(Quarantine::isOne)
@@ -44,7 +44,7 @@ public final class Quarantine {
                 .toList();
         for (Path old : newestFirst.subList(Math.min(KEPT, newestFirst.size()), newestFirst.size())) {
             Files.delete(old);
-            LOG.info("{}: deleted, as {} newer ones are kept", old, KEPT);
+            LOG.info("{}: deleted, because only the {} newest quarantined files are kept", old, KEPT);
         }
     }
 

@@ -13,22 +13,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A note beside the log of entries that are synced together, written before they are.
+ * A marker file next to the log that records a range of entries before they are synced together.
  *
- * <p>Their pages reach the disk in any order, so that a loss of power may leave a hole with whole records behind it. Without
- * the note that looks like damage in the middle of what was acknowledged, though none of them was. Ratis syncs several at a
- * time where they come faster than the disk takes them, as to a follower that catches up; a single entry needs no note.
+ * <p>The pages of these entries reach the disk in any order, so a power loss may leave a hole with valid records after
+ * it. Without the marker, that would look like corruption among acknowledged entries, although none of them was
+ * acknowledged. Ratis syncs several entries at once when they arrive faster than the disk syncs, as on a follower that
+ * catches up. A single entry needs no marker.
  */
 final class SyncNote {
     private static final Logger LOG = LoggerFactory.getLogger(SyncNote.class);
     private static final String FILE = "SYNCING";
-    /** Always the same, so that a note replaces the whole of the one before; less than any disk writes at once. */
+    /**
+     * The fixed size of the marker, so that a write replaces all of the previous one. It is smaller than a disk sector.
+     */
     private static final int BYTES = 64;
 
     private final Path logFolder;
     private Range noted;
 
-    /** Entries behind one log index, up to another one. */
+    /** The entries with {@code after < index <= through}. */
     record Range(long after, long through) {
         static final Range NONE = new Range(-1, -1);
 
@@ -43,14 +46,14 @@ final class SyncNote {
     }
 
     /**
-     * Told before a sync; called by the thread that writes the log.
+     * Updates the marker before a sync. Called by the log writer thread.
      *
-     * @param synced last log index that was synced before
-     * @param written last one that is synced now
+     * @param synced the last index that is already synced
+     * @param written the last index that this sync covers
      */
     void before(long synced, long written) {
         boolean several = written - synced > 1;
-        // Where the log was cut and goes on from before, what the note says is over.
+        // If the log was truncated and continues from a lower index, the recorded range no longer applies.
         if (several || written <= noted.through()) {
             note(several ? new Range(synced, written) : Range.NONE);
         }
@@ -75,12 +78,12 @@ final class SyncNote {
             }
             noted = range;
         } catch (IOException e) {
-            // The log itself will fail, or a tear in these entries is refused as any damage is.
-            LOG.warn("{}: not written: {}", file, e.toString());
+            // Either the log write fails too, or a torn write of these entries is later refused like any other damage.
+            LOG.warn("{}: cannot write the file: {}", file, e.toString());
         }
     }
 
-    /** What was noted last; {@link Range#NONE} if nothing reads. */
+    /** Reads the recorded range; {@link Range#NONE} if the marker is missing or invalid. */
     static Range read(Path logFolder) {
         try {
             String[] words = Files.readString(logFolder.resolve(FILE), StandardCharsets.US_ASCII)

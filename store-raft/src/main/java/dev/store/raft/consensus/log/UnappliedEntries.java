@@ -8,19 +8,19 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entries that a follower has written and not applied yet. Ratis 3.3.0 holds each of them on the heap until then, for a
- * transaction context that it makes again where there is none (RaftServerImpl.getTransactionContext). While a follower puts a
- * large snapshot in use, the leader sends more than fits. Here only the next few are held; the others are read from the log
- * when their turn comes, as after a restart.
+ * Limits the heap used by entries that a follower has written but not yet applied. Ratis 3.3.0 holds each such entry in
+ * a transaction context, although it recreates a missing context (RaftServerImpl.getTransactionContext). While a
+ * follower installs a large snapshot, the leader sends more entries than fit on the heap. This class keeps only the
+ * next few contexts. The other entries are read from the log when they are applied, as after a restart.
  */
 public final class UnappliedEntries {
-    /** So many at 4 MiB each is the most that they take. */
+    /** The number of entries that stay in memory. Each has at most 4 MiB. */
     static final int HELD = 8;
 
     private final DivisionSource source;
     private @Nullable Map<TermIndex, ?> contexts;
 
-    /** The member itself, which does not exist yet when the state machine begins. */
+    /** Supplies the Ratis division, which does not exist yet when the state machine starts. */
     public interface DivisionSource {
         RaftServer.Division division() throws IOException;
     }
@@ -29,7 +29,7 @@ public final class UnappliedEntries {
         this.source = source;
     }
 
-    /** Lets go of what stands in the log's file; called by the thread that writes it. */
+    /** Drops the contexts of entries that are in the log file. Called by the log writer thread. */
     public void written(long index, long applied) throws IOException {
         Map<TermIndex, ?> all = contexts;
         if (all == null) {
@@ -41,7 +41,7 @@ public final class UnappliedEntries {
         }
     }
 
-    /** How many a member holds. */
+    /** The number of transaction contexts that a member holds. */
     public static int held(RaftServer.Division division) {
         return contexts(division).size();
     }

@@ -1,4 +1,7 @@
-/** Care for the log on disk: what a loss of power leaves is mended, what is damaged or missing is refused, what is old is cut. */
+/**
+ * Maintenance of the Raft log on disk: repair after a power loss, detection of corruption and lost entries, and
+ * retention.
+ */
 @NullMarked
 package dev.store.raft.consensus.log;
 

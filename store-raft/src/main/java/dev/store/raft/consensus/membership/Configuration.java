@@ -9,7 +9,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 
-/** Who is in the cluster, before or after a change. */
+/** The voters and learners of the cluster, before or after a membership change. */
 record Configuration(List<RaftPeer> voters, List<RaftPeer> learners) {
     static Configuration of(RaftConfiguration configuration) {
         return new Configuration(
@@ -36,7 +36,7 @@ record Configuration(List<RaftPeer> voters, List<RaftPeer> learners) {
                 learners.stream().filter(peer -> !isSame(peer, gone)).toList());
     }
 
-    /** The members that another one lacks. */
+    /** The members that are not in another configuration. */
     List<RaftPeer> notIn(Configuration other) {
         Set<RaftPeerId> known = ids(other.all());
         return all().stream().filter(peer -> !known.contains(peer.getId())).toList();

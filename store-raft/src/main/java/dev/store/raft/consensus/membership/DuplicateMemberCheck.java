@@ -10,11 +10,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds out whether a member runs somewhere else. The copy of a data folder cannot be told from a folder that was moved, but two
- * that run at the same time could vote twice for one member.
+ * Checks whether a member is already running at another address. A copied data directory looks the same as a moved one,
+ * but two copies that run at the same time could vote twice for one member.
  */
 final class DuplicateMemberCheck {
-    /** Longer than a pause for garbage; a start may have to wait for it. */
+    /** The timeout of the check, which may delay startup. It is longer than a GC pause. */
     static final Duration LIMIT = Duration.ofMillis(1_500);
 
     private final KnownEndpoints endpoints;
@@ -23,7 +23,10 @@ final class DuplicateMemberCheck {
         this.endpoints = endpoints;
     }
 
-    /** Fails with {@link ErrorCode#MEMBER_EXISTS} if a member answers at an address; completes if not, or within the limit. */
+    /**
+     * Fails with {@link ErrorCode#MEMBER_EXISTS} if the member responds at an address. Otherwise it completes, at the
+     * latest at the timeout.
+     */
     CompletableFuture<Void> requireNot(String id, String clientEndpoint) {
         Standing none = new Standing("", 0);
         CompletableFuture<Standing> standing;
@@ -32,7 +35,7 @@ final class DuplicateMemberCheck {
         } catch (RuntimeException e) {
             standing = CompletableFuture.completedFuture(none);
         }
-        // A copy is limited in time, so that the call itself is not completed under its owner's feet.
+        // The timeout applies to a copy, so that it does not complete the future that belongs to the RPC client.
         return standing.copy()
                 .completeOnTimeout(none, LIMIT.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> none)
@@ -46,6 +49,6 @@ final class DuplicateMemberCheck {
     static StoreException found(String id, String clientEndpoint) {
         return new StoreException(
                 ErrorCode.MEMBER_EXISTS,
-                "member \"" + RaftIds.name(id) + "\" of this cluster runs at " + clientEndpoint);
+                "member \"" + RaftIds.name(id) + "\" of this cluster is already running at " + clientEndpoint);
     }
 }

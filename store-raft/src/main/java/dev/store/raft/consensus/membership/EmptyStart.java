@@ -26,12 +26,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the other members whether a node that starts with an empty data directory and a list of founding members has lost its
- * disk. If so, the node takes a new id and joins as a replacement.
+ * Asks the other members whether a node that starts with an empty data directory and a list of founding members has
+ * lost its disk. If so, the node takes a new id and joins as a replacement.
  *
- * <p>The first round of questions runs before Ratis starts. If it decides nothing, as for the first node of a new cluster, the
- * node starts behind a closed {@link FounderGate} and keeps asking. Ratis cannot change the id of a running server, so a later
- * decision for a replacement restarts the replica.
+ * <p>The first round of requests runs before Ratis starts. If it decides nothing, as for the first node of a new
+ * cluster, the node starts with a closed {@link FounderGate} and keeps asking. Ratis cannot change the id of a running
+ * server, so a later decision for a replacement restarts the replica.
  */
 public final class EmptyStart {
     private static final Logger LOG = LoggerFactory.getLogger(EmptyStart.class);
@@ -47,12 +47,14 @@ public final class EmptyStart {
     private final Members members;
     private final Consumer<String> restart;
 
-    // Used by the starting thread, and then by the one thread that calls look.
+    // Used by the starting thread, and then by the one thread that polls.
     private Verdict verdict = Verdict.FOUNDER;
     private long askedAtNanos;
     private long noClusterSeenAtNanos;
 
-    /** @param restart has the replica closed and opened again; receives the reason */
+    /**
+     * @param restart closes and reopens the replica; receives the reason
+     */
     public EmptyStart(ReplicaOptions options, Members members, Consumer<String> restart) {
         this.options = options;
         this.members = members;
@@ -75,7 +77,7 @@ public final class EmptyStart {
         }
     }
 
-    /** Closes the gate if nothing is decided yet. Must run before the Raft port opens. */
+    /** Blocks Raft traffic if nothing is decided yet. Must run before the Raft port opens. */
     void guard(FounderGate gate) {
         if (isUndecided()) {
             gate.close(options.groupId());
@@ -99,7 +101,7 @@ public final class EmptyStart {
         if (gate.isClosed() && (gate.clusterExists() || elapsed(askedAtNanos, IDLE_INTERVAL))) {
             found = ask();
         }
-        // A node behind a closed gate has a log only if it won the first election.
+        // While Raft traffic is blocked, a node has a log only if it won the first election.
         boolean hasLog = raft.division().getInfo().isAlive()
                 && raft.division().getRaftLog().getNextIndex() > 0;
         if (found == Verdict.FOUNDER || !gate.isClosed() || hasLog) {

@@ -40,7 +40,10 @@ public final class FounderRules {
         REPLACEMENT
     }
 
-    /** This member's contribution: the founding members against which it has no objection. */
+    /**
+     * This member's response: the founding members that may, from its point of view, start with an empty data
+     * directory.
+     */
     public static List<String> mayStartEmpty(RaftServer.Division division, Appenders appenders) {
         RaftConfiguration configuration = division.getRaftConf();
         RaftPeerId leader = division.getInfo().getLeaderId();
@@ -60,7 +63,7 @@ public final class FounderRules {
                 .toList();
     }
 
-    /** Each leader starts its term with one entry that changes nothing, so a write shows as a second entry of a term. */
+    /** Each leader starts its term with one no-op entry, so a write shows as a second entry of a term. */
     private static boolean noWritesBefore(RaftServer.Division division, long term) {
         long previousTerm = 0;
         for (int index = 0; index < MAX_IDLE_TERMS; index++) {

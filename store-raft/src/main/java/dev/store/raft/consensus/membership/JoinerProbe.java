@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
-/** Asks a node that is to be added who it is: only its folder knows its id. */
+/** Asks a joining node for its Raft id, which only its data directory holds. */
 final class JoinerProbe {
-    /** A node that was started a moment ago may not listen yet. */
+    /** How long to retry, because a node that has just started may not be listening yet. */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
     private static final long PAUSE_MS = 100;
@@ -26,7 +26,7 @@ final class JoinerProbe {
         this.members = members;
     }
 
-    /** Completes with its id, or fails with {@link ErrorCode#LEARNER_NOT_READY}; never throws. */
+    /** Completes with the node's Raft id, or fails with {@link ErrorCode#LEARNER_NOT_READY}. Never throws. */
     CompletableFuture<RaftPeerId> id(PeerAddress joiner) {
         CompletableFuture<RaftPeerId> id = new CompletableFuture<>();
         ask(joiner, System.nanoTime() + PATIENCE.toNanos(), id);
@@ -40,7 +40,7 @@ final class JoinerProbe {
         } catch (RuntimeException e) {
             standing = CompletableFuture.failedFuture(e);
         }
-        // A copy is limited in time, so that the call itself is not completed under its owner's feet.
+        // The timeout applies to a copy, so that it does not complete the future that belongs to the RPC client.
         long left = Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime()));
         var unused = standing.copy().orTimeout(left, TimeUnit.MILLISECONDS).whenComplete((answer, failure) -> {
             if (failure == null) {
@@ -49,7 +49,7 @@ final class JoinerProbe {
                 CompletableFuture.delayedExecutor(PAUSE_MS, TimeUnit.MILLISECONDS)
                         .execute(() -> ask(joiner, deadline, id));
             } else {
-                id.completeExceptionally(notReady(joiner, "does not answer (" + reason(failure) + ")"));
+                id.completeExceptionally(notReady(joiner, "does not respond (" + reason(failure) + ")"));
             }
         });
     }

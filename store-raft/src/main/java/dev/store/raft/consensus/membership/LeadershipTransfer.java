@@ -7,22 +7,22 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transfer of leadership that was asked for. It makes its target campaign (Raft dissertation, section 3.10), and on a busy
- * machine another may win, also the one that led before.
+ * A requested leadership transfer. It makes the target start an election (Raft dissertation, section 3.10). On a busy
+ * machine another member may win it, including the old leader.
  *
- * @param from who led
- * @param target who is to lead
- * @param anyOther whether any other would do as well
- * @param term the term in which it was asked for
+ * @param from the old leader
+ * @param target the intended new leader
+ * @param anyOther whether any member other than the old leader is acceptable
+ * @param term the term in which the transfer was requested
  */
 record LeadershipTransfer(RaftPeerId from, RaftPeerId target, boolean anyOther, long term) {
     /**
-     * What became of one that failed.
+     * Determines the result of a transfer that Ratis reported as failed.
      *
-     * @param leader who leads now, as far as is known
-     * @return the name of the leader, if it will do
-     * @throws StoreException {@link ErrorCode#NO_LEADER} if an election was held that the target did not win, so that whoever
-     *     asked asks the winner; {@link ErrorCode#NOT_READY} if none was held
+     * @param leader the current leader, if it is known
+     * @return the name of the leader, if it is acceptable
+     * @throws StoreException {@link ErrorCode#NO_LEADER} if the target lost an election, so that the caller retries on
+     *     the winner; {@link ErrorCode#NOT_READY} if no election was held
      */
     String failed(@Nullable RaftPeerId leader, long currentTerm, String reason) {
         if (leader != null && (anyOther ? !leader.equals(from) : leader.equals(target))) {
@@ -30,6 +30,6 @@ record LeadershipTransfer(RaftPeerId from, RaftPeerId target, boolean anyOther, 
         }
         throw new StoreException(
                 currentTerm > term ? ErrorCode.NO_LEADER : ErrorCode.NOT_READY,
-                "leadership could not be handed to \"" + RaftIds.name(target) + "\": " + reason);
+                "leadership could not be transferred to \"" + RaftIds.name(target) + "\": " + reason);
     }
 }

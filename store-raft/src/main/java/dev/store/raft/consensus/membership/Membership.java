@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Changes of the membership and of leadership, as the leader makes them. */
+/** Carries out membership changes and leadership transfers on the leader. */
 public final class Membership {
-    /** A learner may vote when it is no further behind than this. */
+    /** A learner can be promoted when it lags by at most this many entries. */
     public static final long READY_GAP_ENTRIES = 1_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
@@ -62,7 +62,7 @@ public final class Membership {
         this.transferTimeoutMs = Math.max(2_000, 3 * timings.electionMax().toMillis());
     }
 
-    /** Makes a change, and completes when the new configuration is in force. */
+    /** Makes a change, and completes when the new configuration is in effect. */
     public CompletableFuture<Void> change(MembershipChange change) {
         try {
             return switch (change.getChangeCase()) {
@@ -93,7 +93,8 @@ public final class Membership {
             return reconfiguration.set(
                     now,
                     now.with(RaftPort.as(RaftPeerRole.LISTENER, RaftPort.peer(id, address))),
-                    "it could not be reached or did not catch up; does it run, started to join, at "
+                    "the node could not be reached or did not catch up; was it started to join, and is"
+                            + " it running at "
                             + address.raftEndpoint() + "?");
         });
     }
@@ -123,8 +124,8 @@ public final class Membership {
                 .orElseThrow(() -> new StoreException(
                         ErrorCode.MEMBER_NOT_FOUND,
                         named(now.voters(), name).isPresent()
-                                ? "member \"" + name + "\" votes already (expected: a learner)"
-                                : "member \"" + name + "\": there is none (expected: one of the learners "
+                                ? "member \"" + name + "\" is already a voter (expected: a learner)"
+                                : "member \"" + name + "\" not found (expected: one of the learners "
                                         + names(now.learners()) + ")"));
         requireReady(learner);
         Configuration next = now.without(learner).with(RaftPort.as(RaftPeerRole.FOLLOWER, learner));
@@ -132,7 +133,7 @@ public final class Membership {
             if (!probed.contains(learner.getId().toString())) {
                 throw new StoreException(
                         ErrorCode.LEARNER_NOT_READY,
-                        "learner \"" + name + "\" does not answer (expected: an answer within "
+                        "learner \"" + name + "\" does not respond (expected: a response within "
                                 + VoterProbe.LIMIT.toMillis() + " ms)");
             }
             requireMajority("with \"" + name + "\"", next.voters(), probed);
@@ -145,7 +146,7 @@ public final class Membership {
         long committed = raft.division().getRaftLog().getLastCommittedIndex();
         if (state == null || silent(state) || state.getMatchIndex() + READY_GAP_ENTRIES < committed) {
             String behind = state == null || silent(state)
-                    ? "does not answer"
+                    ? "does not respond"
                     : "has " + state.getMatchIndex() + " of " + committed + " log entries";
             throw new StoreException(
                     ErrorCode.LEARNER_NOT_READY,
@@ -169,11 +170,11 @@ public final class Membership {
         return probe.answering(next.voters()).thenCompose(probed -> {
             requireMajority("without \"" + name + "\"", next.voters(), probed);
             if (gone.getId().equals(raft.self())) {
-                // The next leader does it: the caller's retry finds it there.
+                // The next leader removes this member when the caller retries.
                 return transfer("")
                         .thenCompose(leader -> CompletableFuture.failedFuture(new StoreException(
                                 ErrorCode.NO_LEADER,
-                                "leadership was handed to \"" + leader + "\"; nothing was changed yet")));
+                                "leadership was transferred to \"" + leader + "\"; nothing was changed yet")));
             }
             return reconfiguration.set(now, next, "the change was not accepted");
         });
@@ -187,12 +188,15 @@ public final class Membership {
         var unused = change.whenComplete((done, failure) -> {
             relisting.set(false);
             if (failure != null) {
-                LOG.info("the members are as before, and it is tried again: {}", ReplicaException.describe(failure));
+                LOG.info("cannot update the members' addresses in the configuration, will retry: {}", ReplicaException.describe(failure));
             }
         });
     }
 
-    /** A member tells where it is, or is about to start. Refused while it runs where it was: one of the two is a copy. */
+    /**
+     * Handles a member's announcement of its address, at or before its start. It is refused while the member still runs
+     * at its old address, because one of the two nodes is then a copy.
+     */
     private CompletableFuture<Void> moved(MoveChange move) {
         Endpoints to = new Endpoints(move.getRaftEndpoint(), move.getClientEndpoint());
         Optional<RaftPeer> known = raft.members().stream()
@@ -213,11 +217,12 @@ public final class Membership {
     }
 
     /**
-     * Writes into the configuration where members said that they are, if it says something else; called now and then while
-     * this member leads.
+     * Writes the addresses that members have announced into the configuration, if they differ. Called periodically on
+     * the leader.
      *
-     * <p>Ratis 3.3.0 takes a configuration with the same ids and priorities for the same (RaftConfigurationImpl.hasNoChange),
-     * so all priorities are changed together, which prefers nobody, and then back.
+     * <p>Ratis 3.3.0 treats a configuration with the same ids and priorities as unchanged
+     * (RaftConfigurationImpl.hasNoChange). So all priorities are changed together, which favors no member, and are then
+     * changed back.
      */
     void relist() {
         Configuration now = configuration();
@@ -232,13 +237,13 @@ public final class Membership {
         Configuration next = new Configuration(
                 now.voters().stream().map(there).toList(),
                 now.learners().stream().map(there).toList());
-        LOG.info("members are listed where they are: {}", next.all());
+        LOG.info("updating the members' addresses in the configuration: {}", next.all());
         finish(reconfiguration.set(now, next, "the change was not accepted"));
     }
 
     /**
-     * Of the voters after a change, a majority must answer now, both to a call and to the log's messages: else nothing
-     * could be committed any more, the next change of the membership included.
+     * Requires that a majority of the voters after a change respond now, both to an RPC and to Raft messages. Otherwise
+     * nothing could be committed any more, not even the next membership change.
      */
     private void requireMajority(String change, List<RaftPeer> voters, Set<String> probed) {
         List<String> answering = new ArrayList<>();
@@ -251,14 +256,14 @@ public final class Membership {
         if (2 * answering.size() <= voters.size()) {
             throw new StoreException(
                     ErrorCode.UNSAFE_MEMBERSHIP,
-                    change + " the voters would be " + answering + ", who answer, and " + silent
-                            + ", who do not (expected: a majority that answers)");
+                    change + " the voters would be " + answering + ", which respond, and " + silent
+                            + ", which do not (expected: a majority that responds)");
         }
     }
 
     /**
-     * Hands leadership to a voter, or the one that is least behind if the name is empty; completes with the name of the
-     * one that leads then.
+     * Transfers leadership to a voter, or to the most up-to-date one if the name is empty. Completes with the new
+     * leader's name.
      */
     public CompletableFuture<String> transfer(String name) {
         try {
@@ -276,7 +281,7 @@ public final class Membership {
             if (!raft.division().getRaftConf().getPreviousPeers().isEmpty()) {
                 throw reconfiguration.busy();
             }
-            LOG.info("handing leadership to {}", RaftIds.name(target));
+            LOG.info("transferring leadership to {}", RaftIds.name(target));
             LeadershipTransfer transfer = new LeadershipTransfer(raft.self(), target, name.isEmpty(), term());
             return raft.transferLeadership(target, transferTimeoutMs).handle((reply, failure) -> {
                 if (failure == null && reply.isSuccess()) {
@@ -302,7 +307,7 @@ public final class Membership {
         return raft.division().getInfo().getCurrentTerm();
     }
 
-    /** Whether anybody else could lead at all. */
+    /** Whether any other member could be the leader. */
     public boolean hasOtherVoters() {
         return configuration().voters().stream().anyMatch(peer -> !peer.getId().equals(raft.self()));
     }
@@ -314,12 +319,13 @@ public final class Membership {
                 .max(Comparator.<RaftPeerId>comparingLong(id -> Optional.ofNullable(follower(id))
                                 .map(FollowerInfo::getMatchIndex)
                                 .orElse(-1L))
-                        // Of those that are level, the one that answered last: the other may have just died.
+                        // Among equally up-to-date voters, prefer the one that responded last: another may have just
+                        // died.
                         .thenComparingLong(id -> -Optional.ofNullable(follower(id))
                                 .map(state -> state.getLastRpcResponseTime().elapsedTimeMs())
                                 .orElse(Long.MAX_VALUE)))
                 .orElseThrow(() -> new StoreException(
-                        ErrorCode.NOT_READY, "no other voter answers (expected: one that can lead)"));
+                        ErrorCode.NOT_READY, "no other voter responds (expected: a voter that can become the leader)"));
     }
 
     private RaftPeerId named(String name) {
@@ -337,7 +343,7 @@ public final class Membership {
         return peers.stream().map(peer -> RaftIds.name(peer.getId())).sorted().toList();
     }
 
-    /** What the leader knows of a follower. */
+    /** The leader's replication state for a follower. */
     @Nullable
     FollowerInfo follower(RaftPeerId id) {
         LogAppender appender = appenders.of(id);
@@ -360,6 +366,6 @@ public final class Membership {
     private static StoreException notFound(String name, List<RaftPeer> expected) {
         return new StoreException(
                 ErrorCode.MEMBER_NOT_FOUND,
-                "member \"" + name + "\": there is none (expected: one of " + names(expected) + ")");
+                "member \"" + name + "\" not found (expected: one of " + names(expected) + ")");
     }
 }

@@ -12,7 +12,10 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks now and then where the members are, who came in the place of whom, and who is missing. */
+/**
+ * Runs the periodic membership tasks: it tracks changed addresses, replaces members that lost their disk, and diagnoses
+ * a lost quorum.
+ */
 public final class MembershipUpkeep {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipUpkeep.class);
     private static final long EVERY_MS = 500;
@@ -25,7 +28,7 @@ public final class MembershipUpkeep {
     private final QuorumLoss missing;
     private final Membership membership;
     private final Leadership leadership;
-    /** May wait for answers of members. */
+    /** Runs tasks that may block on responses from members. */
     private final ScheduledExecutorService asking;
 
     public MembershipUpkeep(
@@ -46,16 +49,16 @@ public final class MembershipUpkeep {
     }
 
     /**
-     * Finds out whether this member runs elsewhere already.
+     * Checks that this member is not already running elsewhere.
      *
-     * @throws ReplicaException if it does, and must not speak to the others
+     * @throws ReplicaException if it is; this node must then not contact the other members
      */
     public void beforeStart() {
         relocation.requireNoTwin();
         emptyStart.guard(raft.recipientCheck().founderGate());
     }
 
-    /** Ratis has begun, and has read the configuration. */
+    /** Starts the periodic tasks, after Ratis has started and read the configuration. */
     public void start() {
         relocation.started();
         var unused = asking.scheduleWithFixedDelay(this::look, EVERY_MS, EVERY_MS, TimeUnit.MILLISECONDS);
@@ -109,8 +112,8 @@ public final class MembershipUpkeep {
                 replaced.forget();
             }
         } catch (RuntimeException | Error e) {
-            // After an error too: the executor would drop the job.
-            LOG.warn("it is not known where members are", e);
+            // Catch errors too, because the executor would stop repeating the task.
+            LOG.warn("the periodic membership check failed", e);
         }
     }
 }

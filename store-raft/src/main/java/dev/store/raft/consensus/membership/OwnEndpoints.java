@@ -18,18 +18,19 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A note in the data folder of where this member was when all was well: by its settings, and by the cluster's configuration.
- * The two may differ for good, since whoever adds a member types an address. If one of them changes, the member was moved.
+ * A file in the data directory with this member's last known good addresses, from its settings and from the Raft
+ * configuration. The two may differ permanently, because the operator types an address when adding a member. If either
+ * changes, the member was moved.
  *
- * @param set by its settings
- * @param listed by the configuration
+ * @param set the addresses in the settings
+ * @param listed the addresses in the configuration
  */
 record OwnEndpoints(Endpoints set, Endpoints listed) {
     private static final String FILE = "PLACE";
-    /** Ratis' copy of the last configuration that was applied. */
+    /** Ratis' copy of the last applied configuration. */
     private static final String CONFIGURATION = "raft-meta.conf";
 
-    /** Reads the note; null if there is none that reads. */
+    /** Reads the file; null if it is missing or invalid. */
     static @Nullable OwnEndpoints read(Path dataFolder) {
         try {
             List<String> lines = Files.readAllLines(dataFolder.resolve(FILE));
@@ -47,7 +48,10 @@ record OwnEndpoints(Endpoints set, Endpoints listed) {
         Folders.writeAtomically(dataFolder.resolve(FILE), text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Where each member is by the last configuration that this one has applied, by their ids; empty if there is none. */
+    /**
+     * The addresses of all members in the last configuration that this member applied, by Raft id; empty if there is
+     * none.
+     */
     static Map<String, Endpoints> listed(ReplicaOptions options) {
         RaftConfigurationProto configuration;
         try (InputStream in = Files.newInputStream(DataFolder.logFolder(options).resolve(CONFIGURATION))) {

@@ -6,7 +6,7 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 
-/** This node's place in the configuration that it knows. */
+/** Inspects this node's role in its own copy of the Raft configuration. */
 public final class OwnMembership {
     private OwnMembership() {}
 
@@ -27,8 +27,9 @@ public final class OwnMembership {
     }
 
     /**
-     * Gives a learner its role back. Ratis 3.3.0 starts a node that was restarted while it was being added as a follower
-     * (RaftServerImpl.start), and never makes it a listener again. It would campaign, and the leader would shut it down.
+     * Gives a learner its role back. Ratis 3.3.0 starts a node that was restarted while it was being added as a
+     * follower (RaftServerImpl.start), and never makes it a listener again. It would start an election, and the leader
+     * would shut it down.
      */
     static void restoreLearnerRole(RaftServer.Division division) {
         if (isLearnerWithFollowerRole(division)) {

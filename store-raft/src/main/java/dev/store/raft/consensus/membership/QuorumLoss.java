@@ -18,17 +18,20 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds out why there is no leader: which voters do not answer, or cannot vote, and what can be done about each. */
+/**
+ * Diagnoses why there is no leader: which voters are unreachable or cannot vote, and what the operator can do about
+ * each.
+ */
 final class QuorumLoss {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumLoss.class);
 
-    /** Elections take a moment, and need no word. */
+    /** How long there must be no leader before it is reported, because a normal election takes a moment. */
     private static final long PATIENCE_NANOS = 5_000_000_000L;
 
     private static final long ANSWER_MS = 1_000;
 
-    private static final String EMPTY = "has an empty data folder and cannot vote until a leader has filled it; is its"
-            + " node.data the right folder, and mounted?";
+    private static final String EMPTY = "has an empty data directory and cannot vote until a leader has sent it the log; is its node.data"
+            + " the right directory, and is it mounted?";
 
     private final RaftPort raft;
     private final Voters voters;
@@ -38,7 +41,7 @@ final class QuorumLoss {
 
     private boolean looked;
 
-    /** One sentence; empty if there is a leader, or was a moment ago, and while it is not known. */
+    /** The diagnosis in one sentence. Empty if there is a leader or recently was one, or if the cause is unknown. */
     private volatile String reason = "";
 
     QuorumLoss(RaftPort raft, Voters voters, PeerAddress self) {
@@ -47,13 +50,13 @@ final class QuorumLoss {
         this.self = self;
     }
 
-    /** Adds the reason to a status. */
+    /** Adds the diagnosis to a status response. */
     StatusResponse explain(StatusResponse status) {
         String known = reason;
         return known.isEmpty() ? status : status.toBuilder().addProblems(known).build();
     }
 
-    /** Looks again; called about once a second by one thread, which may wait for answers. */
+    /** Updates the diagnosis. One thread calls this about once a second, and it may block on responses. */
     void look() {
         long now = System.nanoTime();
         if (!looked || raft.division().getInfo().getLeaderId() != null) {
@@ -63,7 +66,7 @@ final class QuorumLoss {
         } else if (now - leaderSeenAt > PATIENCE_NANOS) {
             String found = OwnMembership.isAdmitted(raft.division())
                     ? ask(List.copyOf(raft.division().getRaftConf().getCurrentPeers()))
-                    : "waits to be added to a cluster: store member add " + self.name() + " --client "
+                    : "waiting to be added to a cluster: store member add " + self.name() + " --client "
                             + self.clientEndpoint() + " --raft " + self.raftEndpoint()
                             + " (not needed if it replaces a member with this name and these addresses: the leader then adds"
                             + " it automatically)";
@@ -79,14 +82,14 @@ final class QuorumLoss {
         asked.stream()
                 .sorted(Comparator.comparing(voter -> voter.getId().toString()))
                 .forEach(voter -> answers.put(voter, ask(voter)));
-        // Where nobody has anything, a new cluster begins, and all may vote.
+        // If no voter has a log, this is a new cluster, and all of them may vote.
         boolean begun = answers.values().stream().anyMatch(answer -> answer.join().lastIndex >= 0);
         List<String> missing = new ArrayList<>();
         for (Map.Entry<RaftPeer, CompletableFuture<Answer>> each : answers.entrySet()) {
             Answer answer = each.getValue().join();
             if (!answer.leader.isEmpty()) {
-                return "\"" + RaftIds.name(answer.leader) + "\" leads, but nothing of it arrives here: can it reach "
-                        + ownRaftEndpoint() + ", or does another node run as member \""
+                return "\"" + RaftIds.name(answer.leader) + "\" is the leader, but its messages do not arrive here: can it reach "
+                        + ownRaftEndpoint() + ", or is another node running as member \""
                         + RaftIds.name(raft.self()) + "\" (store member list)?";
             }
             String trouble = begun && answer.trouble.isEmpty() && answer.lastIndex < 0 ? EMPTY : answer.trouble;
@@ -109,11 +112,11 @@ final class QuorumLoss {
     }
 
     /**
-     * What a voter says.
+     * The response of one voter.
      *
-     * @param leader whom it follows; empty if nobody
-     * @param trouble why it does not help to elect a leader, whatever it has; empty if it may
-     * @param lastIndex the last index in its log; -1 if it has none
+     * @param leader the leader that it follows; empty for none
+     * @param trouble why it cannot help to elect a leader, regardless of its log; empty if it can
+     * @param lastIndex the last index in its log; -1 if the log is empty
      */
     private record Answer(String leader, String trouble, long lastIndex) {}
 
@@ -129,7 +132,7 @@ final class QuorumLoss {
                         ? new Answer(following.leader(), trouble(voter, following), following.lastIndex())
                         : new Answer(
                                 "",
-                                "does not answer at "
+                                "does not respond at "
                                         + raft.endpoints().of(voter).client() + reason(failure),
                                 -1));
     }
@@ -140,7 +143,7 @@ final class QuorumLoss {
                 : " (" + GrpcErrors.fromGrpc(failure).getMessage() + ")";
     }
 
-    /** Whether another one answers for a voter. */
+    /** Describes the problem if a node with another Raft id responds at a voter's address; otherwise empty. */
     private static String trouble(RaftPeer voter, Following following) {
         if (!following.member().equals(voter.getId().toString())
                 && RaftIds.name(following.member()).equals(RaftIds.name(voter.getId()))
@@ -149,7 +152,7 @@ final class QuorumLoss {
         }
         return following.member().equals(voter.getId().toString())
                 ? ""
-                : "is not who runs at its address: that is another data folder of member \""
-                        + RaftIds.name(following.member()) + "\"; start it on its own";
+                : "is not running at its address: the node there has another data directory of member \""
+                        + RaftIds.name(following.member()) + "\"; start the voter with its own data directory";
     }
 }

@@ -64,7 +64,7 @@ final class Reconfiguration {
         this.responseTimeout = Collections.max(List.of(MIN_RESPONSE_TIMEOUT, electionMax.multipliedBy(3)));
     }
 
-    /** Completes when the next configuration is in force. */
+    /** Completes when the next configuration is in effect. */
     CompletableFuture<Void> set(Configuration now, Configuration next, String whyNot) {
         return set(now, next, whyNot, 1);
     }
@@ -132,14 +132,14 @@ final class Reconfiguration {
                     return CompletableFuture.failedFuture(failure);
                 }
                 LOG.info(
-                        "member {} lives, but is slow to answer; it is waited for again",
+                        "member {} is alive but slow to respond; retrying the membership change",
                         joining.get(0).getId());
                 return set(now, next, whyNot, tries + 1);
             });
         });
     }
 
-    /** Whether a new member answers calls, and listens for the log's messages. */
+    /** Whether a new member responds to RPCs and listens on its Raft port. */
     private CompletableFuture<Boolean> lives(RaftPeer member) {
         return probe.answering(List.of(member))
                 .thenApplyAsync(answering ->
@@ -149,7 +149,7 @@ final class Reconfiguration {
     private CompletableFuture<Void> once(Configuration now, Configuration next, String whyNot, boolean replacement) {
         if (!Configuration.of(raft.division().getRaftConf()).sameAs(now)) {
             return CompletableFuture.failedFuture(new StoreException(
-                    ErrorCode.MEMBERSHIP_BUSY, "another change of the membership was faster; nothing was changed"));
+                    ErrorCode.MEMBERSHIP_BUSY, "a concurrent membership change came first; nothing was changed"));
         }
         SetConfigurationRequest.Arguments arguments = SetConfigurationRequest.Arguments.newBuilder()
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
@@ -194,9 +194,10 @@ final class Reconfiguration {
     }
 
     /**
-     * Has something written for as long as a change is under way. Ratis 3.3.0 counts a new member as caught up only once
-     * it was offered a snapshot, and looks whether one is due only while the member lacks an entry: one that had received
-     * everything in an attempt before is never counted until the next write, and all other changes are refused meanwhile.
+     * Appends no-op entries while a change is in progress. Ratis 3.3.0 counts a new member as caught up only after it
+     * was offered a snapshot, and checks whether a snapshot is due only while the member lacks an entry. So a member
+     * that received all entries in an earlier attempt is not counted until the next write, and all other changes are
+     * refused meanwhile.
      */
     private void keepMoving(CompletableFuture<RaftClientReply> change, @Nullable Staging started) {
         if (!change.isDone()) {

@@ -27,11 +27,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What it takes for a member that was started at another address to be one again. It tells the others where it is, until the
- * leader has written that into the configuration; and of the others it believes its settings before the configuration,
- * since all may have been moved together.
+ * Lets a member that was restarted at a new address rejoin the cluster. The member announces its address to the others
+ * until the leader has written it into the configuration. For the other members' addresses it prefers its settings to
+ * the configuration, because all members may have moved together.
  *
- * <p>A copy of a data folder looks the same, so each start asks first whether this member runs already.
+ * <p>A copied data directory looks the same as a moved one, so every start first checks whether this member is already
+ * running.
  */
 final class Relocation {
     private static final Logger LOG = LoggerFactory.getLogger(Relocation.class);
@@ -40,13 +41,15 @@ final class Relocation {
     private final RaftPort raft;
     private final KnownEndpoints endpoints;
     private final Endpoints here;
-    /** Where the members were by the configuration, by their ids. */
+    /** The members' addresses in the configuration at startup, by Raft id. */
     private final Map<String, Endpoints> listed;
 
     private final @Nullable Endpoints before;
-    /** Whether the configuration has this member at another address, for no reason that is known. */
+    /**
+     * Whether the configuration has a different address for this member, and that difference was not already recorded.
+     */
     private final boolean elsewhere;
-    /** Used by one thread once the member runs. */
+    /** Used by one thread once the member is running. */
     private boolean moved;
 
     private @Nullable OwnEndpoints noted;
@@ -68,8 +71,9 @@ final class Relocation {
     }
 
     /**
-     * Without a note the folder is of an older version. There, the first members were listed where their settings say, and
-     * those that joined where somebody typed.
+     * Whether the configuration's addresses came from the settings. This decides for a data directory of an older
+     * version, which has no address file. In those versions, founding members were listed as in their settings, and
+     * joined members as the operator typed them.
      */
     private boolean settingsAreTold(int members) {
         int set = options.initialMembers().size();
@@ -77,9 +81,9 @@ final class Relocation {
     }
 
     /**
-     * Asks at its old address, and asks the others, whether this member runs already.
+     * Checks at this member's old address, and with the other members, whether this member is already running.
      *
-     * @throws ReplicaException if it does: one of the two folders is a copy
+     * @throws ReplicaException if it is, because one of the two data directories is then a copy
      */
     void requireNoTwin() {
         Endpoints old = before;
@@ -91,7 +95,7 @@ final class Relocation {
             answers.add(
                     new DuplicateMemberCheck(endpoints).requireNot(raft.self().toString(), old.client()));
         }
-        // An address that somebody typed may differ from that of the settings for good.
+        // An address that the operator typed may differ permanently from the one in the settings.
         Endpoints reached = moved ? here : old;
         listed.forEach((id, place) -> {
             if (!id.equals(raft.self().toString())) {
@@ -111,20 +115,21 @@ final class Relocation {
             StoreException failure = GrpcErrors.fromGrpc(e);
             if (failure.code() == ErrorCode.MEMBER_EXISTS) {
                 throw new ReplicaException(
-                        "data folder " + options.dataFolder() + ": " + failure.getMessage()
-                                + ", and one of the two folders is a copy (expected: that one stopped, if this is to be the"
-                                + " member). For a cluster of its own, save a snapshot (store snapshot save) and restore it"
-                                + " under another name (store snapshot restore)",
+                        "data directory " + options.dataFolder() + ": " + failure.getMessage()
+                                + ", so one of the two directories is a copy (expected: the other node is"
+                                        + " stopped, if this node is to be the member). To create a separate"
+                                        + " cluster, save a snapshot (store snapshot save) and restore it under"
+                                        + " another name (store snapshot restore)",
                         e);
             }
         } catch (TimeoutException e) {
-            // Whoever does not answer says nothing against it.
+            // A member that does not respond raises no objection.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** Where the settings have a member, if this one was moved: all may have been moved together. */
+    /** A member's address in the settings, if this member was moved: all members may have moved together. */
     private Optional<Endpoints> set(String id) {
         return options.initialMembers().stream()
                 .filter(member -> moved && member.name().equals(RaftIds.name(id)))
@@ -132,11 +137,12 @@ final class Relocation {
                 .findFirst();
     }
 
-    /** Ratis has read the configuration, and is about to speak to the others. */
+    /** Called when Ratis has read the configuration and is about to contact the other members. */
     void started() {
         if (moved) {
             LOG.warn(
-                    "member {} was moved: from={} to={}; the others are sought where cluster.members says",
+                    "member {} was moved: from={} to={}; contacting the other members at their addresses"
+                            + " in cluster.members",
                     options.self().name(),
                     before,
                     here);
@@ -147,7 +153,7 @@ final class Relocation {
         look();
     }
 
-    /** Looks where everybody is; called several times a second by one thread. */
+    /** Updates the addresses of all members. One thread calls this several times a second. */
     void look() {
         List<RaftPeer> members = raft.members();
         for (RaftPeer member : members) {
@@ -196,7 +202,7 @@ final class Relocation {
             now.write(options.dataFolder());
             noted = now;
         } catch (IOException e) {
-            LOG.warn("the address of this member is not noted: {}", e.toString());
+            LOG.warn("cannot record the address of this member: {}", e.toString());
         }
     }
 }

@@ -70,7 +70,7 @@ final class ReplacedMembers {
                 .toList();
     }
 
-    /** This member is no longer the leader. */
+    /** Clears the state, because this member is no longer the leader. */
     void forget() {
         successors.clear();
     }
@@ -83,7 +83,7 @@ final class ReplacedMembers {
             return false;
         }
         if (!found.equals(successors.put(member.getId(), found))) {
-            LOG.info("member {} was started with another data folder, which is filled: id={}", name, found);
+            LOG.info("member {} was started with a new data directory, and is being replaced: id={}", name, found);
         }
         return true;
     }

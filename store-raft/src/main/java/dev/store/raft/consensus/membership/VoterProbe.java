@@ -14,11 +14,11 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * Asks members whether they live, at this moment. What a leader remembers of its followers is some heartbeats old: a
- * member that was killed a moment ago still looks well.
+ * Checks by RPC which members are alive right now. The leader's replication state is some heartbeats old, so a member
+ * that was just killed still looks healthy there.
  */
 public final class VoterProbe {
-    /** Longer than a pause for garbage, shorter than the patience of an operator. */
+    /** The timeout of a probe. It is longer than a GC pause, and short enough for an operator to wait for. */
     static final Duration LIMIT = Duration.ofMillis(1_500);
 
     private final Members members;
@@ -33,7 +33,7 @@ public final class VoterProbe {
         return new JoinerProbe(members);
     }
 
-    /** Completes, within the limit, with the ids of those who answered, in order; never fails. */
+    /** Completes within the timeout with the sorted ids of the members that responded. Never fails. */
     CompletableFuture<Set<String>> answering(Collection<RaftPeer> asked) {
         Map<String, CompletableFuture<Boolean>> answers = new TreeMap<>();
         for (RaftPeer peer : asked) {
@@ -62,7 +62,7 @@ public final class VoterProbe {
         } catch (RuntimeException e) {
             return CompletableFuture.completedFuture(false);
         }
-        // A copy is limited in time, so that the call itself is not completed under its owner's feet.
+        // The timeout applies to a derived future, so that it does not complete the one that belongs to the RPC client.
         return standing.thenApply(answer -> answer.member().equals(id))
                 .completeOnTimeout(false, LIMIT.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> false);

@@ -15,7 +15,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 
-/** Asks members how they stand. */
+/** Reads the current term and the follower status of this member and of other members. */
 public final class Voters {
     private final Supplier<RaftServer.Division> division;
     private final Members members;
@@ -25,13 +25,13 @@ public final class Voters {
         this.members = members;
     }
 
-    /** How this member stands. */
+    /** This member's current term. */
     public Standing own() {
         RaftServer.Division raft = division.get();
         return new Standing(raft.getId().toString(), raft.getInfo().getCurrentTerm());
     }
 
-    /** How this member follows its leader. */
+    /** This member's follower status. */
     public Following ownFollowing() {
         RaftServer.Division raft = division.get();
         String member = raft.getId().toString();
@@ -50,12 +50,15 @@ public final class Voters {
                 last == null ? -1 : last.getIndex());
     }
 
-    /** How another member stands, at a moment after the call; fails with {@link StoreException} and never throws. */
+    /**
+     * Another member's term, sampled after the call. The future fails with {@link StoreException}; the method never
+     * throws.
+     */
     public CompletableFuture<Standing> standing(String name) {
         return ask(name, MemberCalls::standing);
     }
 
-    /** How another member follows its leader, at a moment after the call; fails likewise. */
+    /** Another member's follower status, sampled after the call. It fails like {@link #standing}. */
     public CompletableFuture<Following> following(String name) {
         return ask(name, MemberCalls::following);
     }

@@ -1,4 +1,4 @@
-/** Changes of the membership, and members that were moved, copied, replaced or lost. */
+/** Membership changes, and the handling of members that were moved, copied, replaced or lost. */
 @NullMarked
 package dev.store.raft.consensus.membership;
 

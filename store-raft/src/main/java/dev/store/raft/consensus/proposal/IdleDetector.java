@@ -1,13 +1,13 @@
 package dev.store.raft.consensus.proposal;
 
 /**
- * Knows when nothing has followed the last entry for a while, so that its followers should be told of its commit: the next
- * entry would have brought the news.
+ * Detects that no entry has followed the last one for a while. The followers must then be notified of its commit
+ * separately, because normally the next entry carries the commit index.
  *
- * <p>Not safe for use by several threads: the proposer's lock guards it.
+ * <p>Not thread-safe: the proposer's lock guards it.
  */
 final class IdleDetector {
-    /** Under load the next entry comes within this time, and nothing more needs to be sent. */
+    /** Under load the next entry comes within this time, so no separate notification is needed. */
     static final long PATIENCE_NANOS = 2_000_000;
 
     private boolean told = true;
@@ -16,14 +16,14 @@ final class IdleDetector {
     private long ended;
     private long took;
 
-    /** An entry was put into the log. */
+    /** An entry was submitted to the log. */
     void began(long now) {
         told = false;
         underWay = true;
         expectedEnd = now + took;
     }
 
-    /** An entry has ended, after so many nanoseconds. */
+    /** An entry has completed after {@code tookNanos} in flight. */
     void ended(long now, long tookNanos) {
         told = false;
         underWay = false;
@@ -31,20 +31,20 @@ final class IdleDetector {
         took = tookNanos;
     }
 
-    /** The news was told. */
+    /** The followers were notified. */
     void told() {
         told = true;
     }
 
-    /** Whether there is news that was not told. */
+    /** Whether a notification is still pending. */
     boolean hasNews() {
         return !told;
     }
 
-    /** How long to wait, in nanoseconds, until it is time to tell or to look again; 0 or less if it is time to tell. */
+    /** The nanoseconds until the notification or the next check is due; 0 or less if the notification is due now. */
     long remaining(long now) {
         if (underWay) {
-            // One that takes longer than the last one is looked for now and then.
+            // An entry that takes longer than the previous one is polled.
             return Math.max(PATIENCE_NANOS, expectedEnd + PATIENCE_NANOS - now);
         }
         return ended + PATIENCE_NANOS - now;

@@ -1,20 +1,21 @@
 package dev.store.raft.consensus.proposal;
 
 /**
- * Decides for how long the next entry waits for company once the one before has ended. Those whose commands were in that
- * one are about to send their next: to go off with the few that had queued meanwhile would split the clients into two
- * halves which take turns, at twice the entries, and an entry costs more than what is in it. Nobody waits for clients that
- * were not there a moment ago, so a lone one never waits.
+ * Decides how long the next batch waits for more commands after the previous entry has completed, like Kafka's
+ * {@code linger.ms}. The clients of the previous entry are about to send their next commands. Proposing at once, with
+ * the few commands that were queued meanwhile, would split the clients into two groups that take turns. That doubles
+ * the number of entries, and the fixed cost of an entry exceeds the cost of its commands. A batch waits only for
+ * clients that were just active, so a single client never waits.
  *
- * <p>Not safe for use by several threads: the proposer's lock guards it.
+ * <p>Not thread-safe: the proposer's lock guards it.
  */
 final class Pacing {
-    /** Of the time that the last entry took, this part is worth waiting. */
+    /** The wait is at most the latency of the last entry divided by this number. */
     static final int SHARE = 4;
 
     /**
-     * Longest wait. With 4 ms a put of many clients takes 10 to 19 % less CPU, but at 1000 puts a second the median rises
-     * from 9 to 12 ms and more.
+     * The longest wait. With 4 ms, a put under many clients takes 10 to 19 % less CPU, but at 1000 puts a second the
+     * median latency rises from 9 ms to 12 ms or more.
      */
     static final long MOST_NANOS = 1_000_000;
 
@@ -22,25 +23,25 @@ final class Pacing {
     private long until;
 
     /**
-     * An entry has ended.
+     * Records that an entry has completed.
      *
-     * @param commands how many were in it
-     * @param queued how many wait for the next
-     * @param now time by a clock of nanoseconds
-     * @param took how long it was under way, in nanoseconds
+     * @param commands the number of commands in it
+     * @param queued the number of commands that wait for the next entry
+     * @param now the time in nanoseconds
+     * @param took how long the entry was in flight, in nanoseconds
      */
     void ended(int commands, int queued, long now, long took) {
-        // Some of them have no next command, and the last ones are not worth the wait of all.
+        // Some clients have no next command, and the slowest ones are not worth delaying all others for.
         company = Math.max(1, (commands + queued) * 3 / 4);
         until = now + Math.min(MOST_NANOS, took / SHARE);
     }
 
-    /** How many commands the next entry waits for. */
+    /** The number of commands that the next entry waits for. */
     int company() {
         return company;
     }
 
-    /** How long it still waits, in nanoseconds; 0 or less if it is due. */
+    /** The remaining wait in nanoseconds; 0 or less if the next entry is due. */
     long remaining(int queued, long now) {
         return queued >= company ? 0 : until - now;
     }

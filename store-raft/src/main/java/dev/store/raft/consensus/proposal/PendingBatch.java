@@ -15,17 +15,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One entry of the log on its way, with those who wait for its results. The leader's apply thread finds it in Ratis'
- * context of the entry, so that the leader never parses what it has just built.
+ * A log entry in flight, with the futures that wait for its results. The leader's apply thread finds it in Ratis'
+ * transaction context, so the leader never parses an entry that it has just built.
  */
 public final class PendingBatch {
-    /** To wake another thread costs more than so many answers, which are only queued for an event loop. */
+    /**
+     * Waking another thread costs more than completing this many futures, which only queue a response on an event loop.
+     */
     private static final int FEW = 4;
 
     /**
-     * A command that waits to be proposed, or for its result.
+     * A command that waits to be proposed, or waits for its result.
      *
-     * @param trace span that it belongs to; null if it is not traced
+     * @param trace the span that it belongs to; null if it is not traced
      */
     record Waiting(
             Command command,
@@ -54,7 +56,7 @@ public final class PendingBatch {
         return batch;
     }
 
-    /** How many commands are in it. */
+    /** The number of commands in the entry. */
     int commands() {
         return waiting.size();
     }
@@ -63,17 +65,17 @@ public final class PendingBatch {
         return System.nanoTime() - submittedAt;
     }
 
-    /** The entry is being put into the leader's log: from here on a failure no longer means that nothing happened. */
+    /** Marks that the entry is being appended to the leader's log. From now on, a failure has an unknown outcome. */
     public void appending() {
         appended = true;
     }
 
-    /** The entry is in the logs of a majority, and is being applied on this member. */
+    /** Marks that the entry is committed and is being applied on this member. */
     public void applying() {
         committedAt = System.nanoTime();
     }
 
-    /** Tells where the time of its traced commands went; nothing of an entry that was given up. */
+    /** Reports the timings of the traced commands. Reports nothing for an entry that was never applied. */
     void tell(TracedChanges observer) {
         if (committedAt == 0) {
             return;
@@ -86,10 +88,13 @@ public final class PendingBatch {
         }
     }
 
-    /** The entry was applied on this member. Called on the apply thread: many answers go out on another one. */
+    /**
+     * Completes the futures after the entry was applied on this member. Called on the apply thread; a large batch is
+     * completed on another thread.
+     */
     public void applied(List<CommandResult> results) {
         if (results.size() != waiting.size()) {
-            failed("the entry was applied before");
+            failed("the entry was already applied");
             return;
         }
         if (done.compareAndSet(false, true)) {
@@ -108,14 +113,14 @@ public final class PendingBatch {
         }
     }
 
-    /** Ratis has given the entry up. Does nothing if it was applied. */
+    /** Fails the futures because Ratis has abandoned the entry. Does nothing if the entry was applied. */
     public void failed(String reason) {
         end(reason, appended);
     }
 
     /**
-     * Nobody waits any more for what Ratis does. It may only be late to begin: the process can have been stopped on the way to
-     * the log, and Ratis gives no way to take back what it was handed.
+     * Fails the futures with an unknown outcome after a timeout. Ratis may still append the entry later: the process
+     * may have been paused before the append, and a submitted request cannot be withdrawn.
      */
     void expired(String reason) {
         end(reason, true);
@@ -127,7 +132,7 @@ public final class PendingBatch {
             StoreException error = mayBeApplied
                     ? new StoreException(
                             ErrorCode.OUTCOME_UNKNOWN,
-                            "outcome unknown: " + reason + " after the change was proposed; it may still take effect")
+                            "outcome unknown: " + reason + " after the write was proposed; it may still take effect")
                     : new StoreException(ErrorCode.NO_LEADER, "no leader: " + reason + "; nothing was proposed");
             replies.execute(() -> waiting.forEach(w -> w.result().completeExceptionally(error)));
         }

@@ -23,16 +23,17 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Packs commands into entries of the log: at once when nothing is under way, else gathering until a slot is free, so that
- * a single client waits for nobody and a thousand share each write to disk.
+ * Batches commands into log entries (group commit). A command is proposed at once when no entry is in flight. Otherwise
+ * commands queue until a slot is free. A single client therefore never waits, and a thousand clients share each disk
+ * write.
  *
- * <p>One thread proposes, so the order of the log is the order of its batches, and their time stamps rise.
+ * <p>One thread proposes all batches, so the log has them in the same order, and their timestamps never decrease.
  */
 public final class Proposer implements AutoCloseable {
-    /** Largest entry that an appender can send; a larger one would make the leader step down. */
+    /** The largest entry that an appender can send. A larger one would make the leader step down. */
     public static final int ENTRY_LIMIT_BYTES = 4 << 20;
 
-    /** Largest command, with room for the envelope, that fits into one entry. */
+    /** The largest command that fits into one entry, with room for the envelope. */
     public static final int MAX_COMMAND_BYTES = ENTRY_LIMIT_BYTES - (256 << 10);
 
     private static final long UNTIL_WOKEN = Duration.ofHours(1).toNanos();
@@ -56,8 +57,8 @@ public final class Proposer implements AutoCloseable {
     private final Pacing pacing = new Pacing();
     private final IdleDetector idle = new IdleDetector();
     /**
-     * The thread wants to be woken when so many commands are queued. To wake it for each, while it can do nothing, costs more
-     * than a command does.
+     * The queue length at which the proposer thread must be woken. Waking it for each command while it can do nothing
+     * would cost more than the command itself.
      */
     private int wakeAt = 1;
 
@@ -69,11 +70,12 @@ public final class Proposer implements AutoCloseable {
     private volatile @Nullable TracedChanges traced;
 
     /**
-     * What a proposer is given.
+     * The dependencies of a proposer.
      *
-     * @param settled told when nothing follows the last entry for a while; must not block
-     * @param followersLearnCommits whether all followers learn of each commit anyway, so that {@code settled} needs no timer
-     * @param beginning adds what must come before all commands
+     * @param settled called when no entry has followed the last one for a while; must not block
+     * @param followersLearnCommits whether all followers learn of each commit anyway, so that {@code settled} needs no
+     *     timer
+     * @param beginning adds whatever must precede the commands of an entry
      */
     public record Wiring(
             Clock clock,
@@ -86,7 +88,7 @@ public final class Proposer implements AutoCloseable {
             BooleanSupplier followersLearnCommits,
             Consumer<LogBatch.Builder> beginning) {}
 
-    /** Puts an entry into the leader's log, in order of the calls; tells the batch how it ended. */
+    /** Appends entries to the leader's log in the order of the calls, and reports a failure to the batch. */
     public interface Submitter {
         void submit(PendingBatch batch);
     }
@@ -111,7 +113,7 @@ public final class Proposer implements AutoCloseable {
         thread.start();
     }
 
-    /** Has somebody told of the changes of traced callers. */
+    /** Sets the listener for the timings of traced writes. */
     public void trace(TracedChanges observer) {
         traced = observer;
     }
@@ -125,7 +127,7 @@ public final class Proposer implements AutoCloseable {
                     ErrorCode.TOO_LARGE, "command: " + bytes + " bytes (expected: at most " + MAX_COMMAND_BYTES + ")");
         }
         if (!leadership.leading()) {
-            return refused(ErrorCode.NO_LEADER, "no leader: this member does not lead; nothing was proposed");
+            return refused(ErrorCode.NO_LEADER, "no leader: this member is not the leader; nothing was proposed");
         }
         PendingBatch.Waiting waiting = new PendingBatch.Waiting(
                 command,
@@ -156,7 +158,7 @@ public final class Proposer implements AutoCloseable {
         return waiting.result();
     }
 
-    /** Gives up what is under way for too long; called now and then. */
+    /** Fails the entries that have been in flight for too long. Called periodically. */
     public void expire() {
         List<PendingBatch> late;
         lock.lock();
@@ -165,16 +167,16 @@ public final class Proposer implements AutoCloseable {
                     .filter(batch -> batch.ageNanos() > timeout.toNanos())
                     .toList();
             if (!leadership.leading() && !queue.isEmpty()) {
-                // Refuses what is queued.
+                // The proposer thread then rejects the queued commands.
                 wake();
             }
         } finally {
             lock.unlock();
         }
-        late.forEach(batch -> batch.expired("no answer within " + timeout.toMillis() + " ms"));
+        late.forEach(batch -> batch.expired("no response within " + timeout.toMillis() + " ms"));
     }
 
-    /** Commands that wait to be proposed. */
+    /** The number of queued commands. */
     int queued() {
         lock.lock();
         try {
@@ -216,12 +218,12 @@ public final class Proposer implements AutoCloseable {
             try {
                 long unused = work.awaitNanos(nanos);
             } catch (InterruptedException e) {
-                // Nobody interrupts this thread; if somebody did, it would only wait less.
+                // No code interrupts this thread, and an interrupt would only shorten the wait.
             }
         }
     }
 
-    /** How long to wait for something to propose, in nanoseconds; 0 or less if there is. */
+    /** The nanoseconds to wait before proposing; 0 or less if a batch is due. */
     private long nanosToWait(long now) {
         if (queue.isEmpty()) {
             wakeAt = 1;
@@ -235,7 +237,10 @@ public final class Proposer implements AutoCloseable {
         return pacing.remaining(queue.size(), now);
     }
 
-    /** Costs nothing under load, since the next command wakes this thread in any case. */
+    /**
+     * Triggers the commit notification when the proposer is idle. This costs nothing under load, because the next
+     * command wakes this thread anyway.
+     */
     private long waitForSilence(long now) {
         timerRests = !idle.hasNews() || followersLearnCommits.getAsBoolean();
         if (timerRests) {

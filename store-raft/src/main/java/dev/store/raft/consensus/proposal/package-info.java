@@ -1,4 +1,4 @@
-/** Proposals: commands on their way into entries of the log. */
+/** Proposals: the batching of commands into log entries. */
 @NullMarked
 package dev.store.raft.consensus.proposal;
 

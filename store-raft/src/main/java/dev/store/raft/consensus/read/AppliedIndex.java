@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How far this member has applied, and who waits for more. */
+/** Tracks this member's applied index and revision, and lets callers wait until either reaches a value. */
 public final class AppliedIndex {
     private record Waiter(long target, CompletableFuture<Void> future, boolean brief) {}
 
@@ -32,7 +32,7 @@ public final class AppliedIndex {
     private final Object lock = new Object();
     private final PriorityQueue<Waiter> byIndex = new PriorityQueue<>(Comparator.comparingLong(Waiter::target));
     private final PriorityQueue<Waiter> byRevision = new PriorityQueue<>(Comparator.comparingLong(Waiter::target));
-    /** When it was last told that readers wait in vain; guarded by the lock. */
+    /** When a timed-out read was last logged. Guarded by the lock. */
     private long toldAt = System.nanoTime() - TELL_NANOS;
 
     private volatile long index = -1;
@@ -51,7 +51,7 @@ public final class AppliedIndex {
         return revision;
     }
 
-    /** Called on the apply thread after the state became visible. */
+    /** Advances the index and the revision. Called on the apply thread after the new state has become visible. */
     public void advance(long newIndex, long newRevision) {
         List<Waiter> reached = new ArrayList<>();
         synchronized (lock) {
@@ -102,7 +102,9 @@ public final class AppliedIndex {
         return awaitRevision(wanted, false, timeout);
     }
 
-    /** The same for the result of a write. It may complete on the apply thread, as the result does on the leader. */
+    /**
+     * Waits for the revision of a write. It may complete on the apply thread, as the write's result does on the leader.
+     */
     CompletableFuture<Void> awaitWrite(long wanted, Duration timeout) {
         return awaitRevision(wanted, true, timeout);
     }
@@ -145,7 +147,8 @@ public final class AppliedIndex {
                     }
                     if (told) {
                         LOG.warn(
-                                "reads fail, as this member is catching up: applied={} needed={} waited={}ms",
+                                "reads time out because this member is catching up: applied={} needed={}"
+                                        + " waited={}ms",
                                 index,
                                 target,
                                 timeout.toMillis());
@@ -158,7 +161,7 @@ public final class AppliedIndex {
         return waiter.future();
     }
 
-    /** Of many that wait in vain, one in a second is told; called with the lock. */
+    /** Limits the warning to one per second. The caller holds the lock. */
     private boolean mayTell() {
         long now = System.nanoTime();
         if (now - toldAt < TELL_NANOS) {
@@ -168,7 +171,7 @@ public final class AppliedIndex {
         return true;
     }
 
-    /** Nothing is applied any more. */
+    /** Fails all waiters, because no more entries will be applied. */
     public void close() {
         List<Waiter> left = new ArrayList<>();
         synchronized (lock) {

@@ -14,24 +14,28 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes linearizable reads of this member wait until it is fresh enough: it asks the leader for an index, once for all
- * readers that wait, and applies up to there.
+ * The read barrier for linearizable reads on this member. It asks the leader for a read index, in one call for all
+ * waiting readers, and then waits until that index is applied.
  *
- * <p>A reader never shares a call that was sent before it came: the index of such a call may be older than a write that
- * was acknowledged before the reader came. So who comes while a call is under way waits for the next one. What readers
- * share is the call, not its failure: each goes on for as long as its own patience lasts, with whichever call is next.
+ * <p>A reader never shares a call that was sent before it arrived. The index from such a call may be older than a write
+ * that was acknowledged before the reader arrived. So a reader that arrives while a call is in flight waits for the
+ * next call. Readers share a call but not its transient failure: each reader retries with the next call until its own
+ * timeout expires.
  */
 public final class LinearizableReads {
-    /** Between attempts while there is no leader. */
+    /** The pause between attempts while there is no leader. */
     private static final long PAUSE_MS = 25;
 
-    /** A call that is not answered for so long is not waited for any more: another leader may answer the next one. */
+    /**
+     * After this long without a response, the next call is sent without waiting for this one, because a new leader may
+     * respond to it.
+     */
     public static final Duration OVERTAKEN_AFTER = Duration.ofMillis(250);
 
-    /** How often it is looked whose patience has ended, while a call is not answered. */
+    /** How often the readers' timeouts are checked while a call is pending. */
     private static final long LOOK_MS = 50;
 
-    /** Each call that overtakes another is given twice the time, up to so many times the first. */
+    /** Each call that supersedes another gets twice the time, up to this multiple of the first. */
     private static final int MOST_PATIENCE = 4;
 
     private final Supplier<CompletableFuture<Long>> readIndex;
@@ -40,22 +44,22 @@ public final class LinearizableReads {
     private final long overtakenAfterMs;
 
     private final Object lock = new Object();
-    /** Readers who need a call that is not sent yet. */
+    /** The readers that wait for a call that is not sent yet. */
     private List<Reader> waiting = new ArrayList<>();
-    /** The call whose answer, or whose pause after failing, those who wait are waiting for. */
+    /** The call that the waiting readers are queued behind: it is in flight, or in its pause after a failure. */
     private @Nullable Round current;
 
     private record Reader(long deadline, CompletableFuture<Void> fresh) {}
 
-    /** One call, and who shares it. */
+    /** One call to the leader, with the readers that share it. */
     private static final class Round {
         final List<Reader> readers;
         final long overtakenAfterMs;
         final long sentAt = System.nanoTime();
         volatile @Nullable ScheduledFuture<?> looking;
-        /** The index to apply, once the leader has told it. */
+        /** The read index, once the leader has returned it. */
         volatile long index = -1;
-        /** Whether somebody has gone on after this round; guarded by the lock. */
+        /** Whether a thread has already taken the next step after this round. Guarded by the lock. */
         boolean settled;
 
         Round(List<Reader> readers, long overtakenAfterMs) {
@@ -65,8 +69,8 @@ public final class LinearizableReads {
     }
 
     /**
-     * @param readIndex asks the leader once; a failure is one of the future
-     * @param overtakenAfter how long a call is waited for before another one is made
+     * @param readIndex asks the leader once, and reports failures through the future
+     * @param overtakenAfter how long to wait for a call before sending another one
      */
     public LinearizableReads(
             Supplier<CompletableFuture<Long>> readIndex,
@@ -79,7 +83,7 @@ public final class LinearizableReads {
         this.overtakenAfterMs = overtakenAfter.toMillis();
     }
 
-    /** Completes when this member shows everything that was acknowledged before the call. */
+    /** Completes when this member has applied every write that was acknowledged before this call. */
     public CompletableFuture<Void> await(Duration patience) {
         Reader reader = new Reader(System.nanoTime() + patience.toNanos(), new CompletableFuture<>());
         Round next;
@@ -94,7 +98,7 @@ public final class LinearizableReads {
         return reader.fresh;
     }
 
-    /** Takes all who wait into a round; called with the lock. */
+    /** Moves all waiting readers into a new round. The caller holds the lock. */
     private Round begin(long patienceMs) {
         Round round = new Round(waiting, patienceMs);
         waiting = new ArrayList<>();
@@ -118,7 +122,7 @@ public final class LinearizableReads {
     }
 
     private void succeeded(Round round, long index) {
-        // First the next call, so that it is under way while these readers are served.
+        // Send the next call first, so that it is in flight while these readers are served.
         if (settle(round)) {
             next(round, overtakenAfterMs);
         }
@@ -158,7 +162,7 @@ public final class LinearizableReads {
         }
     }
 
-    /** Readers share a call, but not their patience: each is told when its own has ended. */
+    /** Fails the readers whose own timeouts have expired, and supersedes a slow call. */
     private void look(Round round) {
         long now = System.nanoTime();
         List<Reader> late = new ArrayList<>();
@@ -166,7 +170,7 @@ public final class LinearizableReads {
         synchronized (lock) {
             settled = round.settled;
             if (!settled) {
-                // Whoever waits for the next call waits for this one first.
+                // The readers of the next call are also delayed by this one.
                 takeLate(waiting, now, late);
             }
         }
@@ -198,7 +202,7 @@ public final class LinearizableReads {
     }
 
     private static StoreException noAnswer() {
-        return new StoreException(ErrorCode.NO_LEADER, "no leader: no answer of the leader in time");
+        return new StoreException(ErrorCode.NO_LEADER, "no leader: the leader did not respond in time");
     }
 
     private void failed(Round round, StoreException error) {
@@ -208,7 +212,7 @@ public final class LinearizableReads {
         boolean passing = error.code() == ErrorCode.NO_LEADER || error.code() == ErrorCode.UNREACHABLE;
         if (passing && !timer.isShutdown()) {
             again(round, error);
-            // The round stays the current one for the pause, so that nobody asks meanwhile where there is no leader.
+            // The round stays current during the pause, so that no call is sent meanwhile while there is no leader.
             var unused = timer.schedule(() -> next(round, overtakenAfterMs), PAUSE_MS, TimeUnit.MILLISECONDS);
         } else {
             next(round, overtakenAfterMs);
@@ -216,7 +220,10 @@ public final class LinearizableReads {
         }
     }
 
-    /** The leader does not answer. Its readers take part in the next call too; the first answer counts. */
+    /**
+     * Supersedes a call that the leader has not responded to. Its readers also join the next call, and the first
+     * response counts.
+     */
     private void overtake(Round round) {
         if (settle(round)) {
             again(round, noAnswer());
@@ -224,7 +231,7 @@ public final class LinearizableReads {
         }
     }
 
-    /** Whether it is up to the caller to go on after this round; that is so once. */
+    /** Returns true for the one thread that must take the next step after this round. */
     private boolean settle(Round round) {
         synchronized (lock) {
             boolean first = !round.settled;
@@ -233,7 +240,7 @@ public final class LinearizableReads {
         }
     }
 
-    /** Lets readers wait for another call, if they still have patience. */
+    /** Queues a round's readers for another call, and fails those whose timeout is about to expire. */
     private void again(Round round, StoreException error) {
         long soon = System.nanoTime() + PAUSE_MS * 1_000_000;
         StoreException told = error.code() == ErrorCode.UNREACHABLE
@@ -248,7 +255,7 @@ public final class LinearizableReads {
         late.forEach(reader -> reader.fresh.completeExceptionally(told));
     }
 
-    /** The call after a round that is settled, if anybody waits for one. */
+    /** Sends the next call after a settled round, if any reader is waiting. */
     private void next(Round round, long patienceMs) {
         Round next;
         synchronized (lock) {

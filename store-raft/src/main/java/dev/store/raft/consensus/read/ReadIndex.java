@@ -21,33 +21,37 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proves that this member still leads, for all reads that wait at the same time (the ReadIndex of the Raft dissertation,
- * section 6.4).
+ * Confirms that this member is still the leader, once for all concurrent reads. This is the ReadIndex algorithm of the
+ * Raft dissertation, section 6.4.
  *
- * <p>Ratis' own linearizable read skips this proof while nothing new is committed and so answers stale on a leader that
- * was cut off. Here the proof is that a majority, this member included, is in this leader's term at a moment after the
- * reader came. A member moves to a later term before it votes in it, and any two majorities have a member in common: so
- * until that moment nobody was elected in a later term, nothing was acknowledged that this member does not know of, and
- * its commit index, noted meanwhile, is fresh enough.
+ * <p>Ratis' own linearizable read skips this confirmation while nothing new is committed, so a partitioned leader
+ * returns stale data. Here leadership is confirmed when a majority, including this member, is in this leader's term at
+ * a moment after the read arrived. A member advances to a later term before it votes in it, and any two majorities have
+ * a member in common. So, up to that moment, no leader of a later term was elected, and no write was acknowledged that
+ * this member does not know of. The commit index that this member sampled in between is therefore a valid read index.
  *
- * <p>A follower that asks for its own readers says itself how it stands. With three members that is all the proof that is
- * needed, and it is answered at once. Otherwise as many voters as are needed are asked, those first who answered last;
- * only one round runs at a time, and who comes meanwhile shares the next one.
+ * <p>A follower that requests a read index includes its own term. With three members that completes the majority, so
+ * the leader responds at once. Otherwise the leader asks as many voters as it needs, starting with those that responded
+ * most recently. Only one round runs at a time, and reads that arrive meanwhile share the next round.
  *
- * <p>Voters answer on their client port, which clients can swamp while the log still gets through. So while a round takes long,
- * entries are appended for all who wait: a majority that has taken one was in this term after they came. They wait for it as long
- * as a write would, so that leases live wherever writes go on.
+ * <p>Voters respond on their client port, which clients can overload while Raft replication still works. So during a
+ * slow round the leader also appends no-op entries for all waiting reads: a majority that has accepted such an entry
+ * was in this term after those reads arrived. The reads wait for the entry as long as a write would, so leases can be
+ * renewed whenever writes succeed.
  */
 public final class ReadIndex {
-    /** One that was asked has not answered for so long: all others are asked too, and again after longer. */
+    /** If a voter has not responded after this time, all other voters are asked too, and again at a longer interval. */
     private static final long ALL_AFTER_MS = 5;
 
     private static final long AGAIN_AFTER_MS = 25;
 
-    /** A call that is under way for so long does not keep a voter from being asked again. */
+    /** After a call has been in flight for this long, its voter may be asked again. */
     private static final long LOST_AFTER_MS = 250;
 
-    /** No majority has confirmed for so long: the log is tried too, and again as often for those who have come since. */
+    /**
+     * If no majority has confirmed after this time, a no-op entry is appended too. It is repeated at this interval for
+     * reads that have arrived since.
+     */
     private static final long BY_LOG_AFTER_MS = 400;
 
     private final String self;
@@ -66,24 +70,27 @@ public final class ReadIndex {
     private boolean watched;
 
     /**
-     * What a leader knows.
+     * A sample of the leader's state.
      *
-     * @param term in which it leads, and has committed an entry
-     * @param committed its commit index; read before it was seen that it leads in this term
-     * @param quorum who decides
+     * @param term the term that it leads, and in which it has committed an entry
+     * @param committed its commit index, read before it checked that it still leads this term
+     * @param quorum the voters
      */
     public record Lead(long term, long committed, Quorum quorum) {}
 
     private record Asked(Round round, long at) {}
 
-    /** @param behind those who waited for the next round when the entry was appended */
+    /**
+     * A confirmation by a no-op entry.
+     *
+     * @param behind the reads that were waiting for the next round when the entry was appended
+     */
     private record ByLog(Round round, List<CompletableFuture<Long>> behind) {}
 
     /**
-     * @param lead what this member knows as a leader, or null if it does not lead
-     * @param voters asks one how it stands; never throws
-     * @param log appends an entry that changes nothing, and completes when that is committed, or fails in the end; never
-     *     throws
+     * @param lead samples this member's state as the leader; returns null if it is not the leader
+     * @param voters asks a voter for its term; never throws
+     * @param log appends a no-op entry, and eventually completes with its commit or fails; never throws
      */
     public ReadIndex(
             String self,
@@ -103,7 +110,7 @@ public final class ReadIndex {
     }
 
     /**
-     * Completes with an index that is fresh enough for whoever waited when the asker said how it stands, or fails with
+     * Completes with a read index for all reads that were waiting when the requester sampled its term, or fails with
      * {@code NO_LEADER}.
      */
     public CompletableFuture<Long> readIndex(Standing asker) {
@@ -114,8 +121,8 @@ public final class ReadIndex {
     }
 
     /**
-     * Completes with a commit index known before a proof that begins after this call, or fails with {@code NO_LEADER}.
-     * Completed on the executor of replies.
+     * Confirms leadership in a round that begins after this call, and completes with the commit index sampled before
+     * that confirmation. Fails with {@code NO_LEADER}. The future completes on the reply executor.
      */
     public CompletableFuture<Long> prove() {
         CompletableFuture<Long> future = new CompletableFuture<>();
@@ -128,7 +135,7 @@ public final class ReadIndex {
         return future;
     }
 
-    /** Leadership is lost: nobody need wait for the timeout. */
+    /** Fails all reads at once because leadership was lost, so that they need not wait for the timeout. */
     public void fail() {
         synchronized (lock) {
             failRound("leadership was lost");
@@ -137,7 +144,7 @@ public final class ReadIndex {
         }
     }
 
-    /** Takes all who wait into a round; called with the lock. Null if there is nothing to ask. */
+    /** Moves all waiting reads into a new round; null if no voter needs to be asked. The caller holds the lock. */
     private @Nullable Round begin() {
         List<CompletableFuture<Long>> readers = waiting;
         waiting = new ArrayList<>();
@@ -157,7 +164,7 @@ public final class ReadIndex {
         return next;
     }
 
-    /** Asks outside of the lock, since an answer may come before the call returns. */
+    /** Sends the calls outside the lock, because a response may arrive before the call returns. */
     private void ask(@Nullable Round running, boolean everybody) {
         if (running == null) {
             return;
@@ -206,7 +213,7 @@ public final class ReadIndex {
         synchronized (lock) {
             underWay.remove(voter, asked);
             if (standing == null) {
-                // Asking again at once would go on as long as nobody is there; the watch does it, more slowly.
+                // An immediate retry would spin while the voter is down. The timer retries, more slowly.
                 return;
             }
             answeredAt.put(voter, System.nanoTime());
@@ -218,7 +225,7 @@ public final class ReadIndex {
         ask(next, false);
     }
 
-    /** Returns the round that is to be asked for after this answer, if any. */
+    /** Counts a voter's response, and returns the round that needs more calls, if any. */
     private @Nullable Round confirmed(Round running, String voter, Standing standing) {
         if (!standing.equals(new Standing(voter, running.lead.term()))) {
             return null;
@@ -227,7 +234,7 @@ public final class ReadIndex {
         return running.proven() ? finish(running) : running;
     }
 
-    /** Appends an entry for a round, and for those who wait behind it. */
+    /** Appends a no-op entry to confirm a round, and the reads that are queued behind it. */
     private void proveByLog(ByLog proof) {
         var unused = log.get().whenComplete((done, failure) -> {
             Round next = null;
@@ -235,7 +242,7 @@ public final class ReadIndex {
                 proof.round.entries--;
                 Lead now = lead.get();
                 if (now == null || now.term() != proof.round.lead.term()) {
-                    // Another leader may have committed it.
+                    // A later leader may have committed the entry, so it confirms nothing.
                     next = round == proof.round ? giveUp("leadership was lost") : null;
                 } else if (failure == null) {
                     replies.execute(() -> proof.behind.forEach(reader -> reader.complete(now.committed())));
@@ -246,14 +253,14 @@ public final class ReadIndex {
         });
     }
 
-    /** Serves the readers of a round that is proven; returns the next one, if any. */
+    /** Completes the reads of a confirmed round, and returns the next round, if any. */
     private @Nullable Round finish(Round running) {
         round = null;
         complete(running);
         return waiting.isEmpty() ? null : begin();
     }
 
-    /** Refuses the readers of the round; returns the next one, if any. */
+    /** Fails the reads of the current round, and returns the next round, if any. */
     private @Nullable Round giveUp(String reason) {
         failRound(reason);
         return waiting.isEmpty() ? null : begin();
@@ -295,7 +302,7 @@ public final class ReadIndex {
         }
     }
 
-    /** Whom an entry is to be appended for now; called with the lock. */
+    /** Returns the reads for which a no-op entry is due now, or null. The caller holds the lock. */
     private @Nullable ByLog nextEntry(Round running, long now) {
         if (now - running.appendedAt <= TimeUnit.MILLISECONDS.toNanos(BY_LOG_AFTER_MS)
                 || (running.entries > 0 && waiting.isEmpty())) {
@@ -325,7 +332,7 @@ public final class ReadIndex {
         }
     }
 
-    /** One proof, for all who wait for it. Guarded by the lock. */
+    /** One confirmation of leadership, with the reads that wait for it. Guarded by the lock. */
     private static final class Round {
         final Lead lead;
         final List<CompletableFuture<Long>> readers;
@@ -334,7 +341,7 @@ public final class ReadIndex {
         long allAskedAt = startedAt;
         long patienceMs = ALL_AFTER_MS;
         long appendedAt = startedAt;
-        /** Those that were appended for it and are under way. */
+        /** The number of no-op entries in flight for this round. */
         int entries;
 
         Round(Lead lead, List<CompletableFuture<Long>> readers) {

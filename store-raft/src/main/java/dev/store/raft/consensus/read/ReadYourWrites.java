@@ -8,10 +8,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Has a change answered once this member shows it, also where another one leads and was first: who writes at a member, and
- * then reads or watches there without asking the leader, is to find his own change.
+ * Provides read-your-writes consistency on a follower, by delaying the response to a write until this member has
+ * applied it. A client that writes through a member, and then reads or watches there without asking the leader, sees
+ * its own write.
  *
- * <p>A member that is further behind than a moment answers before: the change was made, and more must not be waited for.
+ * <p>A member that lags by more than a second responds anyway, because the write is committed and the client must not
+ * wait longer.
  */
 public final class ReadYourWrites {
     static final Duration PATIENCE = Duration.ofSeconds(1);
@@ -21,8 +23,8 @@ public final class ReadYourWrites {
     private final Function<Duration, CompletableFuture<Void>> fresh;
 
     /**
-     * @param leads whether this member leads: then it has applied whatever was answered
-     * @param fresh completes when this member shows everything that was acknowledged before the call
+     * @param leads whether this member is the leader, which has applied every acknowledged write
+     * @param fresh completes when this member has applied every write that was acknowledged before the call
      */
     public ReadYourWrites(
             BooleanSupplier leads, AppliedIndex applied, Function<Duration, CompletableFuture<Void>> fresh) {
@@ -31,14 +33,14 @@ public final class ReadYourWrites {
         this.fresh = fresh;
     }
 
-    /** Completes with the result as soon as it is to be answered; never fails. */
+    /** Completes with the result when the response may be sent. Never fails. */
     public CompletableFuture<CommandResult> await(Command command, CommandResult result) {
         if (result.hasFailure() || leads.getAsBoolean()) {
             return CompletableFuture.completedFuture(result);
         }
         CompletableFuture<Void> shown =
                 switch (command.getKindCase()) {
-                    // These change no revision by which they could be recognised.
+                    // These commands may not create a revision to wait for.
                     case GRANT_LEASE, REVOKE_LEASE -> fresh.apply(PATIENCE);
                     default -> applied.awaitWrite(result.getRevision(), PATIENCE);
                 };

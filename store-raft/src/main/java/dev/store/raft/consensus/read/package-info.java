@@ -1,4 +1,4 @@
-/** Linearizable reads, by the read index of the leader. */
+/** Linearizable reads with the ReadIndex algorithm, and read-your-writes consistency on followers. */
 @NullMarked
 package dev.store.raft.consensus.read;
 

@@ -21,7 +21,10 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.jspecify.annotations.Nullable;
 
-/** Makes appenders that the {@link Appenders} know, and a port with {@link DurableVotes} and a {@link GuardedServer}. */
+/**
+ * A Ratis gRPC factory that registers its appenders with {@link Appenders}, and adds {@link DurableVotes} and a
+ * {@link GuardedServer} to the Raft port.
+ */
 final class AppenderGrpcFactory extends GrpcFactory {
     private static final String KEY = "store.appenders";
     private static final String SERVER = "store.server";
@@ -34,7 +37,7 @@ final class AppenderGrpcFactory extends GrpcFactory {
     private final @Nullable SslContext dialing;
     private final @Nullable LinkDialer links;
 
-    /** The server, which does not exist yet when its port is described. */
+    /** A late-bound reference to the server, which does not exist yet when its port is configured. */
     private static final class ServerReference {
         private volatile @Nullable RaftServer server;
 
@@ -73,7 +76,7 @@ final class AppenderGrpcFactory extends GrpcFactory {
         return parameters;
     }
 
-    /** The server behind its {@link GuardedServer}, once it was built with these parameters. */
+    /** Returns the server wrapped in its {@link GuardedServer}, after it was built with these parameters. */
     static RaftServer guardedServer(Parameters parameters) {
         return Objects.requireNonNull(parameters.get(SERVER, ServerReference.class).server, "server");
     }
@@ -89,7 +92,7 @@ final class AppenderGrpcFactory extends GrpcFactory {
         if (server != null) {
             server.server = guarded;
         }
-        // Ratis 3.3.0 has one setting for both sides of a connection; here a port takes both kinds.
+        // Ratis 3.3.0 has one TLS setting for both client and server, but our port may accept both TLS and plaintext.
         return dialing == null
                 ? super.newRaftServerRpc(guarded)
                 : GrpcServicesImpl.newBuilder()

@@ -5,11 +5,11 @@ import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 
 /**
- * Ratis' gRPC transport whose appenders are known to {@link Appenders}. Public, with a constructor
- * without arguments, because Ratis makes it by name.
+ * The Ratis RPC type for gRPC with Store's own appenders (see {@link Appenders}). It is public and has a no-argument
+ * constructor because Ratis instantiates it by name.
  */
 public final class AppenderRpcType implements RpcType {
-    /** Made by Ratis. */
+    /** Called by Ratis through reflection. */
     public AppenderRpcType() {}
 
     @Override

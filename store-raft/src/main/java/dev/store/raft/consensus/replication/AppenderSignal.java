@@ -6,11 +6,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.util.AwaitForSignal;
 
 /**
- * Wakes an appender, and remembers to do so if it does not sleep yet.
+ * A signal that wakes an appender, and stays set if the appender is not waiting yet.
  *
- * <p>Ratis 3.3.0 forgets a signal that comes between an appender's look at the log and its falling asleep
- * ({@code AwaitForSignal.signal} sets a flag that the next wait no longer sees): a new entry then waits for the next
- * signal, or for the next heartbeat.
+ * <p>Ratis 3.3.0 has a lost wakeup: it misses a signal that comes between an appender's check of the log and its wait
+ * ({@code AwaitForSignal.signal} sets a flag that the next wait no longer sees). A new entry then waits for the next
+ * signal or heartbeat.
  */
 final class AppenderSignal extends AwaitForSignal {
     private final ReentrantLock lock = new ReentrantLock();
@@ -47,7 +47,7 @@ final class AppenderSignal extends AwaitForSignal {
         }
     }
 
-    /** Waits for a signal, at most for a time; a signal that came before the call counts. */
+    /** Waits for a signal or the timeout. A signal that came before this call counts. */
     @Override
     public boolean await(long time, TimeUnit unit) throws InterruptedException {
         lock.lockInterruptibly();
@@ -57,7 +57,7 @@ final class AppenderSignal extends AwaitForSignal {
                 left = changed.awaitNanos(left);
             }
             boolean signalled = set;
-            // Whoever waited looks at everything now.
+            // The appender now checks everything, so the signal can be cleared.
             set = false;
             return signalled;
         } finally {

@@ -12,15 +12,18 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.leader.LogAppender;
 import org.jspecify.annotations.Nullable;
 
-/** The newest appender for each follower. */
+/**
+ * A registry of the latest log appender for each follower. An appender is the leader's replication loop for one
+ * follower.
+ */
 public final class Appenders {
     private final Map<RaftPeerId, LogAppender> byFollower = new ConcurrentHashMap<>();
     private final Set<RaftPeerId> acknowledgedEarlier = ConcurrentHashMap.newKeySet();
 
-    /** An appender was made; it replaces an earlier one for the same follower. */
+    /** Registers a new appender, which replaces any earlier one for the same follower. */
     void started(LogAppender appender) {
         LogAppender earlier = byFollower.get(appender.getFollowerId());
-        // A restarted appender forgets the follower's match index.
+        // A restarted appender loses the follower's match index.
         if (earlier != null && earlier.getFollower().getMatchIndex() >= 0) {
             acknowledgedEarlier.add(appender.getFollowerId());
         }
@@ -45,12 +48,12 @@ public final class Appenders {
         return true;
     }
 
-    /** The appender for a follower, if this member leads or once led; it may have stopped. */
+    /** The appender for a follower, if this member is or was the leader. It may have stopped. */
     public @Nullable LogAppender of(RaftPeerId follower) {
         return byFollower.get(follower);
     }
 
-    /** The appenders for the members of a configuration, learners too, as far as there are any. */
+    /** The existing appenders for the voters and learners of a configuration. */
     public List<LogAppender> of(RaftConfiguration configuration) {
         return Stream.concat(
                         configuration.getCurrentPeers().stream(),

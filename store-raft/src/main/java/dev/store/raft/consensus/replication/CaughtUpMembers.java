@@ -7,12 +7,13 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Counts each follower as caught up once it is a member, learner or voter.
+ * Marks each follower as caught up in Ratis once it is in the configuration, as a learner or a voter.
  *
- * <p>Ratis 3.3.0 counts a learner as one that is still being brought up to date for as long as the leader leads, also when it
- * has become a voter ({@code LeaderStateImpl.checkStaging} asks whether it is a voter already). What such a voter acknowledges
- * commits nothing while a further member is being added, and if that one cannot be reached, the voter is sent nothing any more
- * ({@code ConfigurationStagingState.fail}). A cluster that grew from one member, as after a restore, then takes no writes.
+ * <p>Ratis 3.3.0 treats a learner as still bootstrapping for the rest of the leader's term, even after its promotion
+ * ({@code LeaderStateImpl.checkStaging} checks whether it is already a voter). The acknowledgements of such a voter
+ * commit nothing while another member is being added. If that new member is unreachable, replication to the voter stops
+ * too ({@code ConfigurationStagingState.fail}). A cluster that grew from one member, as after a restore, then accepts
+ * no writes.
  */
 public final class CaughtUpMembers {
     private final Supplier<RaftServer.Division> division;
@@ -23,9 +24,9 @@ public final class CaughtUpMembers {
         this.appenders = appenders;
     }
 
-    /** Looks at all followers; called now and then by one thread while this member leads. */
+    /** Checks all followers. One thread calls this periodically on the leader. */
     public void look() {
-        // One that is still being added stands in no configuration yet.
+        // A node that is still being added is not in the configuration yet.
         for (LogAppender appender : appenders.of(division.get().getRaftConf())) {
             FollowerInfo follower = appender.getFollower();
             if (appender.getLeaderState().isFollowerBootstrapping(follower)) {

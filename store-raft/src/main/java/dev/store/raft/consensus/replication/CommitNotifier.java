@@ -11,19 +11,19 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
- * Tells the followers that have no replication link that the newest entry is committed.
+ * Sends the latest commit index to the followers that have no replication link.
  *
- * <p>A follower learns the commit index from the next request of the leader. While writes keep coming that is the next
- * entry; after the last one Ratis leaves it to the heartbeat, up to half an election timeout later, and until then
- * whoever watches on a follower does not see the change. Here the leader has heartbeats sent soon after it has applied
- * an entry and nothing has followed it. Ratis may swallow a heartbeat that was asked for, and a follower that is still
- * writing the entry learns nothing from one; so each is looked after until it has said that it knows.
+ * <p>A follower learns the commit index from the leader's next request. While writes continue, that is the next entry.
+ * After the last write, Ratis waits for the next heartbeat, up to half an election timeout later, and until then
+ * watchers on a follower do not see the change. So the leader triggers heartbeats soon after it has applied an entry
+ * that no other entry follows. Ratis may drop a triggered heartbeat, and a follower that is still writing the entry
+ * learns nothing from one. Each follower is therefore retried until it reports the commit index.
  */
 public final class CommitNotifier {
-    /** An answer to a heartbeat takes about this long. */
+    /** The approximate round-trip time of a heartbeat. */
     private static final long PATIENCE_MS = 2;
 
-    /** Each look comes after twice the time of the one before, up to so many times the first. */
+    /** The retry interval doubles, up to this multiple of the first. */
     private static final int MOST_PATIENCE = 16;
 
     private final Supplier<RaftServer.Division> division;
@@ -31,7 +31,7 @@ public final class CommitNotifier {
     private final Appenders appenders;
     private final ScheduledExecutorService timer;
     private final long silentAfterMs;
-    /** The newest piece of news; only the timer's thread uses it. */
+    /** The sequence number of the latest notification. Used only by the timer thread. */
     private long newest;
 
     public CommitNotifier(
@@ -47,7 +47,7 @@ public final class CommitNotifier {
         this.silentAfterMs = electionMax.toMillis();
     }
 
-    /** Nothing has followed the last entry that was applied here; never blocks. */
+    /** Starts a notification, because no entry has followed the last applied one. Never blocks. */
     public void settled() {
         if (leadership.leading() && !appenders.allLinked()) {
             timer.execute(() -> {
@@ -57,7 +57,10 @@ public final class CommitNotifier {
         }
     }
 
-    /** Another member waits to apply what was committed just now. The next entry, if there is one, tells it soonest. */
+    /**
+     * Reports that another member is waiting to apply the entry that was just committed. If a next entry exists, it
+     * carries the commit index soonest.
+     */
     public void wanted() {
         RaftLog log = division.get().getRaftLog();
         if (log.getNextIndex() - 1 <= log.getLastCommittedIndex()) {
@@ -72,7 +75,7 @@ public final class CommitNotifier {
         RaftServer.Division raft = division.get();
         RaftLog log = raft.getRaftLog();
         long committed = log.getLastCommittedIndex();
-        // Entries under way may bring the news; or they were sent before the commit, and do not.
+        // Entries in flight may carry the commit index, but not if they were sent before the commit.
         boolean quiet = log.getNextIndex() - 1 <= committed;
         boolean told = true;
         for (LogAppender appender : appenders.of(raft.getRaftConf())) {
@@ -82,7 +85,7 @@ public final class CommitNotifier {
                     && follower.getCommitIndex() < committed
                     && answers(follower)) {
                 told = false;
-                // To one that lacks entries these are sent; a heartbeat in their place would keep them from it.
+                // A follower that lacks entries is sent those entries. A heartbeat in their place would delay them.
                 if (quiet && follower.getMatchIndex() >= committed) {
                     appender.triggerHeartbeat();
                 }
@@ -94,7 +97,10 @@ public final class CommitNotifier {
         }
     }
 
-    /** One that does not answer is left to the ordinary heartbeats: requests would only pile up. */
+    /**
+     * Whether a follower responds. An unresponsive one gets only the regular heartbeats, because more requests would
+     * pile up.
+     */
     private boolean answers(FollowerInfo follower) {
         return follower.getLastRpcResponseTime().elapsedTimeMs() < silentAfterMs;
     }

@@ -9,17 +9,18 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a follower again what it had acknowledged and then lost, a torn end of its log for example.
+ * An appender that resends entries that a follower acknowledged and then lost, for example in a torn write at the end
+ * of its log.
  *
- * <p>Ratis 3.3.0 goes back behind the match index only in answer to entries, never to a heartbeat
- * ({@code LogAppenderBase.getNextIndexForInconsistency}), and from the eleventh failure in a row on it sleeps after each,
- * whereupon a heartbeat is due and no entries are sent: such a follower waits for as long as the leader leads. Going back
- * is safe: a follower skips entries that it has, acknowledges them only once they are synced ({@code DurableAppends}), and
- * says where to go on if they were applied.
+ * <p>Ratis 3.3.0 moves the next index back below the match index only in response to entries, never to a heartbeat
+ * ({@code LogAppenderBase.getNextIndexForInconsistency}). From the eleventh consecutive failure on, it sleeps after
+ * each one. By then a heartbeat is due and no entries are sent, so the follower waits for the rest of the leader's
+ * term. Moving back is safe: a follower skips entries that it has, acknowledges them only once they are synced
+ * ({@code DurableAppends}), and returns the index to continue from if they were applied.
  *
- * <p>Also asks again for an acknowledgement that was lost with its connection. Ratis keeps the next index then ({@code
- * GrpcLogAppender.resetClient}), and heartbeats do not move the match index, so a write that needs this follower would wait for
- * the next write.
+ * <p>It also asks again for an acknowledgement that was lost with its connection. Ratis keeps the next index then
+ * ({@code GrpcLogAppender.resetClient}), and heartbeats do not move the match index, so a write that needs this
+ * follower would wait for the next write.
  */
 class ForgivingAppender extends SnapshotAppender {
     ForgivingAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
@@ -45,7 +46,7 @@ class ForgivingAppender extends SnapshotAppender {
 
     @Override
     protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
-        // The same request again would get the same answer.
+        // Repeating the same request would get the same reply.
         return replyNextIndex == requestFirstIndex && replyNextIndex > RaftLog.LEAST_VALID_LOG_INDEX
                 ? replyNextIndex - 1
                 : replyNextIndex;

@@ -53,7 +53,10 @@ final class LinkAppender extends ForgivingAppender {
         return sender.hasEntriesInFlight() || super.hasPendingDataRequests();
     }
 
-    /** Called on the appender's thread, which is the only one that sends entries over gRPC, so the sender can take over here. */
+    /**
+     * Called on the appender's thread, the only one that sends entries over gRPC, so it is safe to switch to the link
+     * here.
+     */
     @Override
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
             throws RaftLogIOException {

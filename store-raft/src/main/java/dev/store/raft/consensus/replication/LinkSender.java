@@ -21,13 +21,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends new entries and commit indexes to one follower over a replication link, on the link's event loop (ADR 0029).
  *
- * <p>It handles only the common case. It becomes active when the follower has acknowledged everything that Ratis has sent. On any
- * failure, timeout or backlog it closes the link and sets the next index back to the first unacknowledged entry, and Ratis continues
- * from there over gRPC.
+ * <p>It handles only the common case. It becomes active when the follower has acknowledged everything that Ratis has
+ * sent. On any failure, timeout or backlog it closes the link and sets the next index back to the first unacknowledged
+ * entry, and Ratis continues from there over gRPC.
  *
- * <p>Safety does not depend on this hand-over. The requests are ordinary AppendEntries requests of this leader's term, and the follower
- * checks them as it checks those from gRPC. The match index rises only with a successful reply, which the follower sends after its sync.
- * A wrong next index can only make the follower reject a request or skip a duplicate.
+ * <p>Safety does not depend on this switch. The requests are ordinary AppendEntries requests of this leader's term, and
+ * the follower checks them as it checks those from gRPC. The match index rises only with a successful reply, which the
+ * follower sends after its sync. A wrong next index can only make the follower reject a request or skip a duplicate.
  *
  * <p>Ratis calls {@link #wake} and the queries with its own locks held, so they take no lock.
  */
@@ -92,7 +92,7 @@ final class LinkSender implements Link.Listener {
         return Math.min(log.getLastCommittedIndex(), follower.getMatchIndex());
     }
 
-    /** Sends whatever is new, soon. */
+    /** Schedules the sending of new entries and of a new commit index. */
     void wake() {
         if (active && (backlog() > 0 || usableCommit() > announcedCommit) && scheduled.compareAndSet(false, true)) {
             dialer.execute(sendTask);
@@ -100,8 +100,8 @@ final class LinkSender implements Link.Listener {
     }
 
     /**
-     * Opens a link, takes over or gives up, whichever is due. Ratis calls this before each of its requests, and it sends a heartbeat at
-     * the latest when acknowledgements stop.
+     * Opens a link, becomes active or falls back to gRPC, whichever is due. Ratis calls this before each of its
+     * requests, and it sends a heartbeat at the latest when acknowledgements stop.
      *
      * @param quiet whether no entry and no snapshot is in flight over gRPC
      * @return whether this sender is active
@@ -233,7 +233,7 @@ final class LinkSender implements Link.Listener {
         retryNanos = Math.min(2 * retryNanos, MAX_RETRY_NANOS);
     }
 
-    /** Closes the link for good. */
+    /** Closes the link permanently. */
     synchronized void close() {
         closed = true;
         giveUp("the appender has stopped");

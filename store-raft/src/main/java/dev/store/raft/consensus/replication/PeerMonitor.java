@@ -11,9 +11,9 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches what this member expects from the others, and reconnects to those that stay silent (see {@link SilentPeers}). A
- * leader has two connections to each follower, for entries and for heartbeats, and either can die alone. A member without a
- * leader expects votes from everyone.
+ * Monitors the responses that this member expects from its peers, and reconnects to unresponsive ones (see
+ * {@link SilentPeers}). A leader has two connections to each follower, for entries and for heartbeats, and either can
+ * fail alone. A member without a leader expects votes from all peers.
  */
 public final class PeerMonitor {
     private static final Duration MIN_TIMEOUT = Duration.ofSeconds(5);
@@ -29,7 +29,7 @@ public final class PeerMonitor {
         ACKNOWLEDGEMENT
     }
 
-    /** Something that is expected, and a value that changes when it arrives. */
+    /** An expected response, and a value that changes when it arrives. */
     private record Progress(Expected expected, Object position) {}
 
     public PeerMonitor(RaftPort raft, Appenders appenders, ReplicaOptions.Timings timings) {
@@ -59,7 +59,7 @@ public final class PeerMonitor {
         if (self.getLeaderId() == null) {
             return self.isListener() ? null : new Progress(Expected.VOTE, 0);
         }
-        // A snapshot transfer has a longer timeout of its own, and reconnects when it expires.
+        // A snapshot transfer has its own longer timeout, and reconnects when it expires.
         if (!(appenders.of(member) instanceof SnapshotAppender appender)
                 || !appender.isRunning()
                 || appender.isSendingSnapshot()) {

@@ -3,14 +3,17 @@ package dev.store.raft.consensus.replication;
 import dev.store.raft.consensus.log.LogNeeds;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
 
-/** What a member keeps on disk that its followers and its votes depend on; Ratis' state machine has it. */
+/**
+ * Gives the replication code access to a member's persistent state: snapshots, log retention and the vote. The state
+ * machine implements it.
+ */
 public interface PersistentState {
-    /** The snapshots, with what is to be kept of them. */
+    /** The snapshot store. */
     SnapshotStore snapshots();
 
-    /** What followers will still ask the log for. */
+    /** The log entries that followers still need. */
     LogNeeds logNeeds();
 
-    /** Forces the note of this member's vote to disk; called by any thread, before the vote counts. */
+    /** Makes this member's stored vote durable before the vote is sent. Any thread may call this. */
     void forceVote();
 }

@@ -52,7 +52,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.JvmPauseMonitor;
 import org.jspecify.annotations.Nullable;
 
-/** This member's Ratis server: the only place that speaks Ratis' requests and replies. */
+/**
+ * Wraps this member's Ratis server. It is the only class that builds Ratis' client requests and reads their replies.
+ */
 public final class RaftPort implements Proposer.Submitter, AutoCloseable {
     private static final long CLOSE_TIMEOUT_MS = 5_000;
 
@@ -78,8 +80,9 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
         this.endpoints = new KnownEndpoints(others);
         this.groupId = RaftGroupId.valueOf(options.groupId());
         this.self = RaftPeerId.valueOf(DataFolder.raftId(options.dataFolder()));
-        // One that joins starts as a learner of its own, who never campaigns; the leader's log tells it the members.
-        // With Ratis' empty group it would be a follower, campaign when the leader is lost, and be told to shut down.
+        // A joining node starts as the only learner of a private configuration, so it never starts an election. It
+        // learns the real members from the leader's log. With Ratis' empty group it would be a follower, start an
+        // election when it loses the leader, and be ordered to shut down.
         List<RaftPeer> peers = options.initialMembers().isEmpty() || !RaftIds.isName(self.toString())
                 ? List.of(as(RaftPeerRole.LISTENER, peer(self, options.self())))
                 : options.initialMembers().stream().map(this::peer).toList();
@@ -111,7 +114,10 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
         appends.inlineWhile(this::follows);
     }
 
-    /** With two voters, what was acknowledged is on both, so the other one has it. */
+    /**
+     * Whether this member has an empty log and so may have lost acknowledged entries. That is harmless with two voters,
+     * because both have every acknowledged entry.
+     */
     private boolean isForgetful() {
         // Ratis closes the log after a disk error, and then rejects the request itself.
         return division.getInfo().isAlive()
@@ -132,15 +138,15 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
     }
 
     /**
-     * Ratis 3.3.0 has a leader give up after its process stood still for a second or two, also one without any rival, and
-     * breaks off what followers are being sent: with some gigabytes, some minutes are lost each time the machine is busy. A
-     * leader that was replaced meanwhile hears of it from the others anyway.
+     * Stops Ratis' JVM pause monitor. Ratis 3.3.0 makes a leader step down after a pause of a second or two, even
+     * without a rival, and aborts its transfers to followers. With gigabytes of state, that loses minutes whenever the
+     * machine is busy. A leader that was really replaced learns it from the other members anyway.
      */
     private void leadOnAfterPauses() {
         ((JvmPauseMonitor) RatisInternals.read(server, server.getClass(), "pauseMonitor")).stop();
     }
 
-    /** The server, with the same guards that requests of other members pass. */
+    /** The Ratis server, wrapped in the same guards that apply to requests from other members. */
     public RaftServer server() {
         return guarded;
     }
@@ -149,17 +155,17 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
         return self;
     }
 
-    /** The same as others write it. */
+    /** This member's Raft id as a string. */
     public String id() {
         return self.toString();
     }
 
-    /** The one division. */
+    /** The Ratis division: this server's part in its only Raft group. */
     public RaftServer.Division division() {
         return division;
     }
 
-    /** The members of the present configuration, learners too. */
+    /** The voters and learners of the current configuration. */
     public List<RaftPeer> members() {
         RaftConfiguration configuration = division.getRaftConf();
         return Stream.concat(
@@ -168,17 +174,17 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
                 .toList();
     }
 
-    /** Who it is for others. */
+    /** The check that incoming Raft requests are addressed to this member. */
     public RecipientCheck recipientCheck() {
         return recipientCheck;
     }
 
-    /** Where they are. */
+    /** The current addresses of the members. */
     public KnownEndpoints endpoints() {
         return endpoints;
     }
 
-    /** How Ratis reaches them. */
+    /** Ratis' connections to the members. */
     public PeerRoutes routes() {
         return routes;
     }
@@ -187,7 +193,7 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
         return peer(initial.name().equals(RaftIds.name(self)) ? self : RaftPeerId.valueOf(initial.name()), initial);
     }
 
-    /** The member, in a role that a configuration gives it. */
+    /** Returns a copy of a peer with the given role, for a configuration. */
     public static RaftPeer as(RaftPeerRole role, RaftPeer peer) {
         return RaftPeer.newBuilder(peer).setStartupRole(role).build();
     }
@@ -201,8 +207,8 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
     }
 
     /**
-     * Puts an entry into the leader's log. Goes to the division itself, inline, which spares two changes of threads and
-     * makes the order of calls the order of the log.
+     * Appends an entry to the leader's log. It calls the division directly on this thread, which saves two thread
+     * switches and makes the order of calls the order of the log.
      */
     @Override
     public void submit(PendingBatch batch) {
@@ -235,7 +241,7 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
         });
     }
 
-    /** The batch for which a request is being submitted at this moment; null if the request is somebody else's. */
+    /** The batch that is being submitted with a request right now; null if the request came from elsewhere. */
     @Nullable
     public PendingBatch pending(RaftClientRequest request) {
         return request.getClientId().equals(clientId) ? submitting.get(request.getCallId()) : null;
@@ -258,7 +264,10 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
                 SnapshotManagementRequest.newCreate(clientId, self, groupId, callIds.incrementAndGet(), timeoutMs, 1));
     }
 
-    /** Stops Ratis, and waits for it, but not for ever: a disk may hang. Whatever was acknowledged is on disk already. */
+    /**
+     * Stops Ratis, and waits for it with a timeout, because a disk may hang. Everything acknowledged is already on
+     * disk.
+     */
     @Override
     public void close() throws IOException {
         AtomicReference<IOException> failure = new AtomicReference<>();
