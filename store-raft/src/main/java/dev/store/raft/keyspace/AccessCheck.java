@@ -35,9 +35,9 @@ final class AccessCheck {
     private final int featureLevel;
 
     /**
-     * @param keysOn the keys on a lease, with the changes of the entry so far
-     * @param records all records, with the changes of the entry so far
-     * @param nowMs time of the entry
+     * @param keysOn returns the keys attached to a lease, including this entry's changes so far
+     * @param records all records, including this entry's changes so far
+     * @param nowMs the timestamp of the entry
      */
     AccessCheck(
             LeaseTable leases,
@@ -55,8 +55,8 @@ final class AccessCheck {
     }
 
     /**
-     * Whether a principal becomes the owner of what it creates. Members' jobs do not. An anonymous caller does only while access control
-     * is enforced: before that, it is usually a program that is about to get a token.
+     * Whether a principal becomes the owner of what it creates. Internal jobs do not. An anonymous caller does only
+     * while access control is enforced: before that, it is usually a program that is about to get a token.
      */
     static boolean canOwn(String principal, AccessTable table) {
         return principal.isEmpty()
@@ -138,7 +138,10 @@ final class AccessCheck {
         return featureLevel >= FeatureLevel.OWNERSHIP;
     }
 
-    /** A command that is applied without passing the check may attach keys that the remembered caller cannot change. */
+    /**
+     * Invalidates the {@link LeaseTrust} cache for a command that is applied without passing the check. It may attach
+     * keys that the cached caller cannot change.
+     */
     private void forgetWhoAttached(Command command, Scope scope) {
         CommandDemands.Judge forgetting = new CommandDemands.Judge() {
             @Override
@@ -205,7 +208,7 @@ final class AccessCheck {
         public void attach(long leaseId, ByteString key) {
             LeaseState lease = find(leaseId);
             if (lease == null) {
-                // The command may grant it, under a number that an earlier lease had.
+                // The command itself may grant the lease, with an id that an earlier lease had.
                 trust.unknown(leaseId);
                 return;
             }

@@ -17,7 +17,7 @@ import dev.store.raft.v1.Command;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Users, roles and tokens in memory, as the records say that have been applied. Changed by the apply thread only. */
+/** The in-memory copy of users, roles and tokens, built from the applied records. Only the apply thread changes it. */
 final class AccessState {
     private static final ByteString RECORDS =
             Scope.records(ScopedKey.DEFAULT_NAMESPACE).prefix();
@@ -43,7 +43,7 @@ final class AccessState {
         return state;
     }
 
-    /** What has been applied; never older than what readers are shown. */
+    /** The applied RBAC state. It is never older than the state that readers see. */
     AccessTable table() {
         return table;
     }
@@ -52,7 +52,7 @@ final class AccessState {
         return trust;
     }
 
-    /** Takes a change over if it is one of users, roles or tokens. */
+    /** Applies a change if it affects users, roles, tokens, logins or the mode. */
     void changed(KeyEvent event) {
         if (isOfAccess(event.scopedKey())) {
             KeyRecord current = event.current();
@@ -64,7 +64,7 @@ final class AccessState {
         }
     }
 
-    /** Fails if changes, once made, would leave nobody who may change rights while these are enforced. */
+    /** Fails if the changes would leave no administrator while access control is enforced. */
     void demandAdministrator(Changes changes, Command command, int featureLevel) {
         AccessTable after = table;
         for (KeyEvent event : changes) {
@@ -90,7 +90,7 @@ final class AccessState {
     }
 
     private static boolean isOfAccess(ByteString scopedKey) {
-        // Nearly all keys are told apart by the first comparison.
+        // The first comparisons rule out nearly all keys.
         return scopedKey.size() > RECORDS.size()
                 && scopedKey.byteAt(RECORDS.size() - 1) == ScopedKey.RECORD_AREA
                 && scopedKey.startsWith(RECORDS)
@@ -166,7 +166,7 @@ final class AccessState {
         try {
             return parser.parseFrom(value);
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("record of users and rights: not readable", e);
+            throw new IllegalStateException("cannot parse an access control record", e);
         }
     }
 }

@@ -3,24 +3,25 @@ package dev.store.raft.keyspace;
 import java.util.List;
 
 /**
- * Is told of every change, in log order, on the apply thread: it must hand the work on and return at once.
+ * Receives every applied change, in log order, on the apply thread. An implementation must hand off its work and return
+ * at once.
  *
- * <p>This is the only way in which data flows back up.
+ * <p>This is the only path by which changes flow from the state machine to watchers and views.
  */
 public interface AppliedListener {
     /**
-     * Entries of the log were applied and are visible to readers.
+     * Called after log entries were applied and are visible to readers.
      *
-     * @param revisions the new revisions in ascending order, without a hole; empty if nothing changed
-     * @param currentRevision the revision now reached
-     * @param compactRevision the compaction revision now in force
+     * @param revisions the new revisions in ascending order, without gaps; empty if nothing changed
+     * @param currentRevision the current revision
+     * @param compactRevision the current compaction revision
      */
     void onApplied(List<RevisionEvents> revisions, long currentRevision, long compactRevision);
 
     /**
-     * The state was replaced by a snapshot of another member, or a restored cluster has begun at a revision far above
-     * that of the backup: revisions up to this one were never announced by {@link #onApplied} and must be read from
-     * history, as far as it is kept.
+     * Called after a snapshot from another member replaced the state, or after a restored cluster jumped to a revision
+     * far above that of its backup. The revisions up to the current one were not passed to {@link #onApplied}. They
+     * must be read from the history, unless they are compacted.
      */
     void onSnapshotInstalled(long currentRevision, long compactRevision);
 }

@@ -20,9 +20,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the commands of one log entry: each sees the effects of those before it, and all effects end up in one image.
+ * Applies the commands of one log entry. Each command sees the effects of those before it, and all effects go into one
+ * write batch.
  *
- * <p>Deterministic: reads nothing but the replicated state and the entry.
+ * <p>It is deterministic: it reads only the replicated state and the entry. The texts of its errors are stored with the
+ * results and hashed, so they must not change.
  */
 final class BatchApplier {
     private static final byte[] NO_VALUE = {};
@@ -33,7 +35,7 @@ final class BatchApplier {
     private final AccessState access;
     private final AccessCheck rights;
     private final WriteImage image;
-    /** For all rows of the entry, one after the other. */
+    /** One buffer that is reused for all rows of the entry. */
     private final RowWriter row = new RowWriter(512);
 
     private final StagedRecords records;
@@ -50,19 +52,19 @@ final class BatchApplier {
     private long compactRevision;
 
     /**
-     * What an entry says of itself.
+     * The metadata of the entry.
      *
-     * @param inTerm whether the lease clock shows the time at which it was proposed
-     * @param featureLevel the rules by which it is applied, see {@link FeatureLevel}
+     * @param inTerm whether the lease clock shows the time at which the entry was proposed
+     * @param featureLevel the {@link FeatureLevel} at which it is applied
      */
     record Stamp(boolean inTerm, int featureLevel) {}
 
-    /** What is held in memory of the state, beside records. */
+    /** The parts of the state that are held in memory. */
     record Tables(LeaseTable leases, SessionTable sessions, AccessState access) {}
 
     /**
-     * @param before state before the entry, with the position and the clocks of the entry folded in
-     * @param newest the records that the reader shows
+     * @param before the state before the entry, updated with the entry's position and clocks
+     * @param newest the latest records, as the reader sees them
      */
     BatchApplier(
             MetaState before, Stamp stamp, OrderedReader reader, RecordSource newest, Tables tables, WriteImage image) {
@@ -90,7 +92,7 @@ final class BatchApplier {
         for (Command command : commands) {
             results.add(apply(command));
         }
-        // Sessions age by the lease clock: a wall clock that jumps must not make them forget.
+        // Sessions expire by the lease clock, so that a jump of the wall clock cannot expire them.
         sessions.endBatch(leaseTimeMs, image);
         return results;
     }
@@ -119,12 +121,12 @@ final class BatchApplier {
         return leaseTimeMs;
     }
 
-    /** Index of the entry. */
+    /** The log index of the entry. */
     long index() {
         return position.index();
     }
 
-    /** Whether something that was made in a term (0 if it does not say) belongs to the term of the entry. */
+    /** Whether a term is that of this entry. The term 0 means unspecified, and always matches. */
     boolean isOfTerm(long term) {
         return isOfTerm(term, position);
     }
@@ -147,7 +149,7 @@ final class BatchApplier {
     private CommandResult apply(Command command) {
         StoreException observed;
         try {
-            // First, as a kept answer is as good as a new one for who may not have it.
+            // Authorize before deduplicating, because a stored result reveals as much as a new one.
             observed = rights.check(access.table(), command, scope(command));
         } catch (StoreException e) {
             return failure(e);
@@ -183,7 +185,10 @@ final class BatchApplier {
         return result;
     }
 
-    /** Whether the command failed for what else is there, so that it may pass when it is sent again. */
+    /**
+     * Whether the command failed only because of other load, so that a retry may succeed and the result must not be
+     * stored.
+     */
     private boolean isCrowded(CommandResult result) {
         return budget.isBounded() && result.getFailure().getCode().equals(ErrorCode.OVERLOADED.name());
     }
@@ -253,12 +258,15 @@ final class BatchApplier {
         };
     }
 
-    /** A mutation that takes effect at the next revision, if it is {@linkplain #commit committed}. */
+    /** Creates a mutation that takes effect at the next revision, if it is {@linkplain #commit committed}. */
     Mutation mutation(Scope scope, String principal) {
         return mutation(scope, principal, budget, TxnRules.STORE);
     }
 
-    /** The same for a change that must not fail, as it belongs to one that was made already. */
+    /**
+     * Creates a mutation without size limits, for a change that must not fail because it completes one that is already
+     * committed.
+     */
     Mutation unboundedMutation(Scope scope, String principal) {
         return mutation(scope, principal, new EntryBudget(FeatureLevel.FIRST), TxnRules.STORE);
     }
@@ -277,7 +285,7 @@ final class BatchApplier {
         }
     }
 
-    /** Makes the changes of a mutation part of the state, at one revision; without changes it does nothing. */
+    /** Commits the changes of a mutation to the state at one new revision. Does nothing if there are no changes. */
     void commit(Mutation mutation) {
         Changes changes = mutation.changes();
         if (changes.isEmpty()) {
@@ -297,7 +305,7 @@ final class BatchApplier {
         revisions.add(new RevisionEvents(revision, changes));
     }
 
-    /** The scoped keys on a lease, with the changes of this entry. */
+    /** The scoped keys attached to a lease, including this entry's changes. */
     List<ByteString> attachedKeys(LeaseState lease) {
         return attachments.keys(lease.id());
     }
@@ -346,8 +354,8 @@ final class BatchApplier {
                 .setFailure(Failure.newBuilder()
                         .setCode(e.code().name())
                         .setMessage(String.valueOf(e.getMessage()))
-                        // Answers are kept, and must be the same bytes on all members; the order of a Map.of differs
-                        // from process to process.
+                        // Results are stored, and must have the same bytes on all members. The order of a Map.of
+                        // differs between processes.
                         .putAllDetails(new TreeMap<>(e.details())))
                 .build();
     }

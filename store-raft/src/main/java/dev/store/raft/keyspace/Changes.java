@@ -8,10 +8,11 @@ import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of one command, in order; they become those of one revision. A deletion may have half a million keys, so past
- * the first ones deletions are kept as packed bytes, less than a hundred a key, and made into events when they are looked at.
+ * The ordered changes of one command, which become the events of one revision. A range deletion may have half a million
+ * keys. So after the first deletions, the rest are stored as packed bytes, under a hundred per key, and decoded into
+ * events on access.
  *
- * <p>Grows while the command is applied, by one thread, and is not changed afterwards.
+ * <p>One thread appends to the list while the command is applied. It does not change afterwards.
  */
 final class Changes extends AbstractList<KeyEvent> implements RandomAccess {
     private final long revision;
@@ -19,7 +20,7 @@ final class Changes extends AbstractList<KeyEvent> implements RandomAccess {
     private final String by;
     private final PreviousValues values;
     private final EntryBudget budget;
-    /** Events, and packed deletions as bytes. */
+    /** Each element is an event, or the bytes of a packed deletion. */
     private final List<Object> changes = new ArrayList<>(1);
 
     private int deletions;
@@ -27,12 +28,12 @@ final class Changes extends AbstractList<KeyEvent> implements RandomAccess {
     private boolean whole = true;
 
     /**
-     * Makes an empty list.
+     * Creates an empty list.
      *
-     * @param atMs time of all changes
-     * @param by author of all changes
-     * @param values which values of previous records may still be held
-     * @param budget how large the list may become
+     * @param atMs the time of all changes
+     * @param by the principal that makes all changes
+     * @param values limits the memory for previous values
+     * @param budget limits the size of the list
      */
     Changes(long revision, long atMs, String by, PreviousValues values, EntryBudget budget) {
         this.budget = budget;
@@ -42,10 +43,10 @@ final class Changes extends AbstractList<KeyEvent> implements RandomAccess {
         this.values = values;
     }
 
-    /** Adds a change of a key that is not among the others; fails if that is too much for one entry of the log. */
+    /** Adds a change of a key that is not in the list yet. Fails if that exceeds the budget of the log entry. */
     void add(ByteString key, @Nullable KeyRecord current, @Nullable KeyRecord previous) {
         bytes += key.size() + EntryBudget.CHANGE_BYTES;
-        // It is held here, and twice in the rows to be written.
+        // The value is held here, and twice more in the rows to be written.
         bytes += current == null ? 0 : 3L * current.value().size();
         budget.demand(changes.size() + 1, bytes);
         if (current == null && previous != null && ++deletions > HistoryReader.ORDERED_CHANGES) {
@@ -61,12 +62,15 @@ final class Changes extends AbstractList<KeyEvent> implements RandomAccess {
         changes.add(new KeyEvent(key, revision, current, held, atMs, by));
     }
 
-    /** Whether these are few enough to be handed to watchers, and the records before the changes have their values. */
+    /**
+     * Whether the changes can be passed to watchers directly: there are few enough, and all previous records have their
+     * values.
+     */
     boolean isWhole() {
         return whole && changes.size() <= HistoryReader.ORDERED_CHANGES;
     }
 
-    /** Takes the changes out of the budget: they are going to be made. */
+    /** Charges the changes to the entry's budget, because they are being committed. */
     void spend() {
         budget.spend(changes.size(), bytes);
     }

@@ -7,20 +7,22 @@ import dev.store.raft.v1.LogBatch;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The cluster that a state belongs to since it was last restored from a backup.
+ * Identifies the cluster that a state has belonged to since it was last restored from a backup.
  *
- * @param clusterId id of the restored cluster; empty if the state never was restored, or before this was written down
- * @param firstRevision the revision at which it began, above all that were given before; 0 if it never was restored
- * @param firstIndex the place in its log at which it began; 0 if it never was restored
+ * @param clusterId the id of the restored cluster; empty if the state was never restored, or only by a version that did
+ *     not record it
+ * @param firstRevision the first revision of the incarnation, above all earlier ones; 0 if the state was never restored
+ * @param firstIndex the log index at which the incarnation began; 0 if the state was never restored
  */
 public record ClusterIncarnation(String clusterId, long firstRevision, long firstIndex) {
     /**
-     * Revisions that a clock counts for each second: no cluster writes so many for all of its life, so that clock is
-     * ahead of each. It stays below 2^53, above which JavaScript rounds, for 2,800 years.
+     * The rate at which time is converted to the first revision of a restored cluster. No cluster sustains this write
+     * rate over its life, so the result is ahead of every real revision. It stays below 2^53, where JavaScript starts
+     * rounding, for 2,800 years.
      */
     public static final long REVISIONS_A_SECOND = 100_000;
 
-    /** That of a state that was never restored. */
+    /** The incarnation of a state that was never restored. */
     public static final ClusterIncarnation FIRST = new ClusterIncarnation("", 0, 0);
 
     static ClusterIncarnation read(OrderedReader reader) {
@@ -44,11 +46,14 @@ public record ClusterIncarnation(String clusterId, long firstRevision, long firs
 
     /** Whether a lease is from before the restore. */
     public boolean isOlder(LeaseState lease) {
-        // Epochs begin with the place in the log.
+        // The high bits of an epoch are the log index.
         return lease.epoch() >> 20 < firstIndex;
     }
 
-    /** The one that an entry begins in a state at a revision; this one if it begins none. */
+    /**
+     * Returns the incarnation after an entry is applied at a revision: a new one if the entry starts one, otherwise
+     * this one.
+     */
     ClusterIncarnation after(LogBatch batch, long revision, long index) {
         Incarnation next = batch.getIncarnation();
         return !batch.hasIncarnation() || next.getClusterId().equals(clusterId)

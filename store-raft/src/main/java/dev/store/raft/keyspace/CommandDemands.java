@@ -17,8 +17,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells which rights changes need: each operation for itself, those of both branches of a transaction, its compares, and the
- * values that it returns. Whoever may not do one of them learns nothing of the others.
+ * Determines the permissions that a write requires. It covers each operation, both branches of a transaction, its
+ * compares, and the values that it returns. A caller that lacks any one of these permissions learns nothing from the
+ * other operations.
  */
 final class CommandDemands {
     private static final List<AccessAction> READ = List.of(AccessAction.ACCESS_ACTION_READ);
@@ -29,14 +30,14 @@ final class CommandDemands {
     private final Judge judge;
     private final int featureLevel;
 
-    /** Is told what is needed, and fails if it is not there. */
+    /** Receives each required permission, and throws if the caller lacks it. */
     interface Judge {
         void demand(Demand demand);
 
         /** The command attaches a key, relative to its scope, to a lease. */
         void attach(long leaseId, ByteString key);
 
-        /** The command puts or deletes these keys of users; the permission to write them has been demanded. */
+        /** The command puts or deletes these user keys. The permission to write them has already been checked. */
         default void change(NameSpan keys) {}
     }
 
@@ -50,7 +51,9 @@ final class CommandDemands {
         put(put, false);
     }
 
-    /** @param creates whether nothing is put if the key exists */
+    /**
+     * @param creates whether the put happens only if the key does not exist
+     */
     private void put(Put put, boolean creates) {
         locks(put.getRequiredLocksList());
         KeySelector.Builder key = KeySelector.newBuilder();
@@ -86,8 +89,7 @@ final class CommandDemands {
             case PUT -> put(operation.getPut(), isMissing(operation.getPut().getKey(), holding));
             case DELETE -> delete(operation.getDelete());
             case RANGE -> {
-                // What faces read of records tells them how to answer; they ask for the right to that answer
-                // themselves.
+                // Services read records to build their response, and authorize that response themselves.
                 if (isOfUsers()) {
                     read(NameSpan.of(operation.getRange().getKeys()));
                 }
@@ -127,7 +129,10 @@ final class CommandDemands {
         return new Demand(List.of(action), records.kind(), scope.namespace(), records.names());
     }
 
-    /** @param rulesStay whether a record that says how something is kept says the same afterwards, or nothing */
+    /**
+     * @param rulesStay whether the write leaves the management settings in a record unchanged or empty, so that it
+     *     needs only write permission
+     */
     private void change(KeySelector keys, boolean rulesStay) {
         Demand demand = toChange(scope, keys, rulesStay, featureLevel);
         if (demand != null) {

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.store.api.v1.Compare;
 import org.jspecify.annotations.Nullable;
 
-/** Evaluates conditions of transactions. The semantics of missing keys and of ranges are etcd's (mvcc txn.go). */
+/** Evaluates the compares of a transaction. Missing keys and ranges have etcd's semantics (mvcc txn.go). */
 final class CompareEvaluator {
     private CompareEvaluator() {}
 
@@ -27,7 +27,7 @@ final class CompareEvaluator {
 
     private static boolean holds(Compare compare, @Nullable KeyRecord keyRecord) {
         return switch (compare.getTargetCase()) {
-            // A value that is not there relates to no value at all, not even by NOT_EQUAL.
+            // Every comparison with the value of a missing key is false, even NOT_EQUAL.
             case VALUE ->
                 keyRecord != null
                         && holds(

@@ -6,10 +6,10 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a page of a range ended: the token that clients send back, opaque to them.
+ * The pagination token of a range request, which is opaque to clients.
  *
- * @param revision the revision that all pages are read at
- * @param lastKey the last scoped key of the page before
+ * @param revision the revision at which all pages are read
+ * @param lastKey the last scoped key of the previous page
  */
 record Continuation(long revision, ByteString lastKey) {
     private static final int FORMAT = 1;
@@ -23,7 +23,7 @@ record Continuation(long revision, ByteString lastKey) {
                 .done());
     }
 
-    /** The continuation that a range asks for, or null for a first page. */
+    /** Decodes the token of a range request; null for the first page. */
     static @Nullable Continuation of(Scope scope, Range range) {
         if (range.getContinuation().isEmpty()) {
             return null;
@@ -47,12 +47,12 @@ record Continuation(long revision, ByteString lastKey) {
         }
     }
 
-    /** What is left of the range after the page before. */
+    /** The part of the range that remains after the previous page. */
     KeyRange rest(KeyRange range, boolean descending) {
         if (!range.contains(lastKey)) {
             throw unknown();
         }
-        // The successor of a key in the order of bytes is the key with a zero byte appended.
+        // The successor of a key in byte order is the key with a zero byte appended.
         ByteString next = KeyRange.single(lastKey).end();
         if (descending ? lastKey.equals(range.start()) : next.equals(range.end())) {
             throw unknown();

@@ -11,38 +11,38 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps {@link KeyCounts} while entries are applied, so that pages of a long list can say how many keys are left without
- * going over all of them. It begins when somebody has counted many keys one by one: members that are never asked spend
- * nothing on it.
+ * Maintains {@link KeyCounts} as entries are applied, so that each page of a long range can report the remaining keys
+ * without scanning them. It starts only after a reader has counted many keys by scanning, so members that never get
+ * such requests pay nothing.
  *
- * <p>Counts are told for the applied index that a view shows. They are known a moment after the storage is written, and
- * for the last entries only; where they are not known the keys are counted one by one.
+ * <p>Counts are looked up by the applied index of a view. They become available just after the storage is written, and
+ * only for recent entries. If they are unavailable, the keys are counted by a scan.
  */
 final class CountedKeys {
-    /** Who has counted more than this by hand wants counts to be kept. */
+    /** A scan that counts more keys than this starts the maintenance of counts. */
     static final int WORTHWHILE = 10_000;
 
-    /** Moments that views may still show; a view is asked for its counts soon after it was made. */
+    /** The number of past versions of the counts that are kept. A view asks for its counts soon after it is opened. */
     private static final int MOMENTS = 64;
 
-    /** Most bytes of changes that wait while all keys are counted for the first time; then it is given up. */
+    /** The maximum size of the changes that are queued during the initial scan. Beyond it, the attempt is abandoned. */
     private static final long MOST_PENDING_BYTES = 32L << 20;
 
-    /** How long, roughly, a view waits to be told of what the storage shows already. */
+    /** Roughly how long a view waits for the counts of an entry that is already in the storage. */
     private static final int PATIENCE_MS = 10;
 
     private final OrderedStore store;
     private final RecordSource newest;
     private final Executor background;
     private volatile State state = State.IDLE;
-    /** Changes of entries since the first count began, in order. Guarded by this. */
+    /** The changes of the entries applied since the initial scan began, in order. Guarded by this. */
     private final List<Entry> pending = new ArrayList<>();
 
     private long pendingBytes;
-    /** The newest last. Guarded by this. */
+    /** The versions of the counts, latest last. Guarded by this. */
     private final Deque<Moment> moments = new ArrayDeque<>();
 
-    /** The last entry noted, or counted with all. Guarded by this. */
+    /** The last entry that was recorded, or included in the initial scan. Guarded by this. */
     private long applied;
 
     private enum State {
@@ -53,7 +53,7 @@ final class CountedKeys {
 
     private record Entry(long index, List<RevisionEvents> revisions) {}
 
-    /** Counts from an index on, until the next moment. */
+    /** The counts that are valid from an index until the next version. */
     private record Moment(long index, KeyCounts counts) {}
 
     CountedKeys(OrderedStore store, Executor background) {
@@ -62,7 +62,7 @@ final class CountedKeys {
         this.background = background;
     }
 
-    /** Notes what an entry has changed, after it was written to the storage. On the apply thread. */
+    /** Records the changes of an entry after it was written to the storage. Called on the apply thread. */
     void applied(long index, List<RevisionEvents> revisions) {
         if (state != State.IDLE) {
             note(index, revisions);
@@ -83,7 +83,7 @@ final class CountedKeys {
             KeyCounts before = moments.getLast().counts();
             KeyCounts after = before.after(revisions);
             if (after != before) {
-                // The storage holds this very state now: nobody but this thread changes current records.
+                // The storage holds exactly this state now, because only this thread changes current records.
                 keep(new Moment(index, after.divided(newest)));
             }
             notifyAll();
@@ -97,7 +97,7 @@ final class CountedKeys {
         }
     }
 
-    /** The counts that hold at an applied index which the storage has shown; null if they are not known. */
+    /** The counts at an applied index that is visible in the storage; null if they are unavailable. */
     @Nullable
     KeyCounts at(long index) {
         return state == State.KEPT ? known(index) : null;
@@ -128,7 +128,7 @@ final class CountedKeys {
         return applied >= index && state == State.KEPT;
     }
 
-    /** Somebody has counted this many keys one by one. */
+    /** Reports that a reader has counted this many keys by scanning. */
     void counted(long keys) {
         if (keys > WORTHWHILE && state == State.IDLE && begin()) {
             background.execute(this::countAll);
@@ -151,7 +151,7 @@ final class CountedKeys {
                 keepFrom(index, KeyCounts.of(all));
             }
         } catch (StorageException e) {
-            // The store was closed, or a file is broken: who reads these keys meets the same and is told.
+            // The store was closed, or a file is corrupt. A reader of these keys gets the same error.
             giveUp();
         }
     }
@@ -164,7 +164,7 @@ final class CountedKeys {
         long last = index;
         for (Entry entry : pending) {
             if (entry.index() > index) {
-                // Not divided here: the apply thread may have written more already.
+                // Buckets are not split here, because the apply thread may already have written later entries.
                 counts = counts.after(entry.revisions());
                 last = entry.index();
             }

@@ -3,16 +3,16 @@ package dev.store.raft.keyspace;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** The newest records of a view, whose numbers of keys come from {@link CountedKeys} where these know them. */
+/** The latest records of a view, with key counts from {@link CountedKeys} when they are available. */
 final class CountingRecords implements RecordSource {
     private final CurrentRecords records;
     private final CountedKeys counted;
     private final long index;
 
     /**
-     * Makes the records.
+     * Wraps the records of a view.
      *
-     * @param index the applied index that the records show
+     * @param index the applied index of that view
      */
     CountingRecords(CurrentRecords records, CountedKeys counted, long index) {
         this.records = records;

@@ -5,9 +5,9 @@ import dev.store.raft.storage.OrderedReader;
 import dev.store.raft.storage.RowCursor;
 import org.jspecify.annotations.Nullable;
 
-/** The newest records that a reader shows: one row a key. */
+/** The latest version of each key, read from the table of current records, which has one row per key. */
 final class CurrentRecords implements RecordSource {
-    /** All scoped keys: they start with a namespace, whose first character is a letter or digit. */
+    /** The range of all scoped keys. They start with a namespace, whose first character is a letter or digit. */
     static final KeyRange EVERYTHING = new KeyRange(ByteString.EMPTY, ByteString.copyFrom(new byte[] {(byte) 0xff}));
 
     private final OrderedReader reader;

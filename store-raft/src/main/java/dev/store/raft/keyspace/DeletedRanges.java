@@ -10,11 +10,11 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Ranges whose records are deleted but not written as such yet: none of them touches another. */
+/** A set of key ranges whose deletion is staged but not yet written. Overlapping and adjacent ranges are merged. */
 final class DeletedRanges {
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
-    /** End of each range by its start. */
+    /** Maps the start of each range to its end. */
     private final TreeMap<ByteString, ByteString> ranges = new TreeMap<>(ORDER);
 
     void add(KeyRange range) {
@@ -62,7 +62,7 @@ final class DeletedRanges {
         return rest;
     }
 
-    /** Moves over the records of a range that are not deleted. */
+    /** Iterates over the records of a range that are not deleted. */
     KeyspaceView.KeyCursor cursorOfRest(RecordSource records, KeyRange range, boolean descending) {
         if (ranges.isEmpty()) {
             return records.cursor(range, descending);
@@ -82,7 +82,7 @@ final class DeletedRanges {
         return ORDER.compare(a, b) >= 0 ? a : b;
     }
 
-    /** Goes over one range after the other. */
+    /** Iterates over several ranges in sequence. */
     private static final class Cursor implements KeyspaceView.KeyCursor {
         private final RecordSource records;
         private final Iterator<KeyRange> ranges;

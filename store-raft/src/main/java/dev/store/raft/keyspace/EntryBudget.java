@@ -5,26 +5,29 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 
 /**
- * How much the commands of one log entry may change and answer, all together: what is applied is held in memory until it is
- * written, on every member, and again whenever the entry is replayed. So one command too large would end all members for good.
+ * Limits the total size of the changes and results of one log entry. They are held in memory until they are written, on
+ * every member, and again whenever the entry is replayed. A single oversized command would therefore put all members
+ * into a crash loop.
  *
- * <p>The bounds are a part of the rules by which commands are applied, see {@link FeatureLevel}: to change one of them takes a
- * new level.
+ * <p>The limits affect the result of apply, so changing one requires a new {@link FeatureLevel}.
  */
 final class EntryBudget {
-    /** Most keys changed. */
+    /** The maximum number of changed keys. */
     static final int CHANGES = Limits.WRITE_KEYS;
 
-    /** Most bytes of changes: a deletion counts with its key and {@link #CHANGE_BYTES}, a put also with its value, three times. */
+    /**
+     * The maximum size of the changes. A deletion counts its key plus {@link #CHANGE_BYTES}. A put also counts its
+     * value three times.
+     */
     static final long BYTES = Limits.WRITE_BYTES;
 
-    /** What is held of a change beside key and value. */
+    /** The memory overhead of a change, besides its key and value. */
     static final int CHANGE_BYTES = 64;
 
-    /** Most bytes of answers. */
+    /** The maximum size of the results. */
     static final long ANSWER_BYTES = 64L << 20;
 
-    /** Most leases of the cluster: each is held in memory by every member. */
+    /** The maximum number of leases in the cluster. Every member holds all of them in memory. */
     static final int LEASES = Limits.LEASES;
 
     private final boolean bounded;
@@ -36,12 +39,12 @@ final class EntryBudget {
         this.bounded = featureLevel >= FeatureLevel.BOUNDED;
     }
 
-    /** Whether there are bounds at all; the first release had none. */
+    /** Whether the limits apply. The first release had none. */
     boolean isBounded() {
         return bounded;
     }
 
-    /** Fails if a command that changes so much cannot be applied in this entry. */
+    /** Fails if a command with this many changes does not fit into the entry. */
     void demand(int moreChanges, long moreBytes) {
         if (!bounded || (changes + moreChanges <= CHANGES && bytes + moreBytes <= BYTES)) {
             return;
@@ -55,13 +58,13 @@ final class EntryBudget {
         throw crowded();
     }
 
-    /** Takes what a command has changed. */
+    /** Charges a command's changes to the budget. */
     void spend(int moreChanges, long moreBytes) {
         changes += moreChanges;
         bytes += moreBytes;
     }
 
-    /** Takes what a command is going to answer; fails if that is too much together with the other answers. */
+    /** Charges a command's result to the budget. Fails if the results of the entry become too large. */
     void answer(int moreBytes) {
         if (bounded && answerBytes + moreBytes > ANSWER_BYTES) {
             throw crowded();

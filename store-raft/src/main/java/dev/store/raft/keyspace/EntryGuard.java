@@ -2,9 +2,12 @@ package dev.store.raft.keyspace;
 
 import dev.store.raft.v1.LogBatch;
 
-/** Is told which entry of the log is being applied, so that one that ends the process can be found and left out. */
+/**
+ * A hook around the application of each log entry, so that an entry that crashes the process can be identified and
+ * skipped.
+ */
 public interface EntryGuard {
-    /** Applies everything and notes nothing. */
+    /** Applies every entry and records nothing. */
     EntryGuard NONE = new EntryGuard() {
         @Override
         public boolean begin(LogPosition position, LogBatch entry) {
@@ -15,9 +18,9 @@ public interface EntryGuard {
         public void end() {}
     };
 
-    /** Called before an entry is applied; false if its commands are to be left out, as they must be on all members then. */
+    /** Called before an entry is applied. Returns false to skip its commands, which all members must then do. */
     boolean begin(LogPosition position, LogBatch entry);
 
-    /** Called when the entry is applied. */
+    /** Called after the entry was applied. */
     void end();
 }

@@ -3,24 +3,24 @@ package dev.store.raft.keyspace;
 import dev.store.raft.v1.LogBatch;
 
 /**
- * The rules by which commands are applied. All members must apply an entry by the same ones, also while they are upgraded one
- * after the other, so each entry says which: the leader names new rules once every member has said that it knows them, and
- * entries of an older log keep theirs.
+ * The versions of the state machine's behavior, like Kafka's metadata version or etcd's cluster version. All members
+ * must apply an entry in the same way, even during a rolling upgrade, so each entry carries its feature level. The
+ * leader raises the level once every member has reported that it supports it. Older entries keep their level.
  *
- * <p>The highest level that an entry has named is a row of the state, {@link Rows#META_FORMAT}. A version that does not know it
- * refuses to open such a state.
+ * <p>The highest level of any applied entry is stored in the row {@code Rows.META_FORMAT}. A version that does not
+ * support that level refuses to open the state.
  */
 public final class FeatureLevel {
-    /** The rules of the first release. */
+    /** The behavior of the first release. */
     public static final int FIRST = 1;
 
     /**
-     * An entry of the log changes and answers only so much, see {@link EntryBudget}; and the text of an error is no part of
-     * the state that members compare.
+     * The changes and results of an entry are limited, see {@code EntryBudget}. Error texts are excluded from the state
+     * hash.
      */
     public static final int BOUNDED = 2;
 
-    /** Commands are held against the rights of who asks, see {@link AccessCheck}. */
+    /** Commands are authorized against the caller's permissions, see {@code AccessCheck}. */
     public static final int ACCESS = 3;
 
     /** Leases and operation ids belong to the principal that created them. */
@@ -29,12 +29,12 @@ public final class FeatureLevel {
     /** Commands and records that the protocol adapters need to match the real servers, such as values of etcd's maximum size. */
     public static final int ADAPTER_PARITY = 5;
 
-    /** The newest rules that this version knows. */
+    /** The highest level that this version supports. */
     public static final int NEWEST = ADAPTER_PARITY;
 
     private FeatureLevel() {}
 
-    /** The rules for an entry. */
+    /** The feature level of an entry. Throws if this version does not support it. */
     static int of(LogBatch batch, long index) {
         int level = Math.max(FIRST, batch.getLevel());
         if (level > NEWEST) {

@@ -5,12 +5,12 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.util.Arrays;
 
 /**
- * A key of a hash table.
+ * A byte string with a well-distributed hash code, for use as a key in hash tables.
  *
- * <p>{@link ByteString#hashCode} is a polynomial in 31: binary keys that count up have the same hash by dozens. This is
- * FNV-1a (Fowler, Noll, Vo), with a last mix so that the low bits depend on all of them; and keys have an order, so that
- * a {@code ConcurrentHashMap} searches a bucket of equal hashes, should somebody make such keys, as a tree. The bytes are
- * copied out, because {@code ByteString} compares byte by byte, and arrays are compared by whole words.
+ * <p>{@link ByteString#hashCode} is a polynomial in 31, so sequential binary keys collide by the dozen. This class uses
+ * FNV-1a (Fowler, Noll, Vo), with a final mix so that the low bits depend on all bits. Keys are comparable, so that a
+ * {@code ConcurrentHashMap} searches a bucket of deliberately colliding keys as a tree. The bytes are copied into an
+ * array, because {@code ByteString} compares byte by byte, and arrays are compared by whole words.
  */
 final class HashedKey implements Comparable<HashedKey> {
     private static final int FNV_BASIS = 0x811c9dc5;

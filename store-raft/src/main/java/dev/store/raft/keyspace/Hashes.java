@@ -4,7 +4,9 @@ package dev.store.raft.keyspace;
 final class Hashes {
     private Hashes() {}
 
-    /** The hash with one more number; depends on the order. The mixer is MurmurHash3's 64-bit finalizer. */
+    /**
+     * Mixes one more number into a hash. The result depends on the order. The mixer is MurmurHash3's 64-bit finalizer.
+     */
     static long mix(long hash, long number) {
         long mixed = hash * 31 + number;
         mixed = (mixed ^ mixed >>> 33) * 0xff51afd7ed558ccdL;

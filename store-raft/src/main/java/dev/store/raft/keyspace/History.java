@@ -4,33 +4,37 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Past changes, as far as they are still kept. Safe for use by many threads. */
+/** Reads the MVCC history: the past changes that are not yet compacted. Thread-safe. */
 public interface History {
     /** The last revision that readers can see. */
     long currentRevision();
 
-    /** Changes below this revision may be gone; the state and the changes at this revision itself can still be read. */
+    /**
+     * The compaction revision. Earlier changes may be gone, but the state and the changes at this revision can still be
+     * read.
+     */
     long compactRevision();
 
     /**
      * Reads whole revisions in ascending order.
      *
-     * @param fromRevision first revision wanted, inclusive
-     * @param throughRevision last revision wanted, inclusive
-     * @param range only changes of keys in this range are returned; revisions without any are left out
-     * @param maxBytes stops after the revision that reaches this size
-     * @param withPrevious also fetch the records before the changes, where still kept
-     * @throws dev.store.api.error.StoreException with {@code COMPACTED} if {@code fromRevision < compactRevision()}:
-     *     the changes of the compaction revision itself are still kept
+     * @param fromRevision the first revision, inclusive
+     * @param throughRevision the last revision, inclusive
+     * @param range only changes of keys in this range are returned; revisions without such changes are omitted
+     * @param maxBytes reading stops after the revision that reaches this size
+     * @param withPrevious whether to also fetch the previous records, unless they are compacted
+     * @throws dev.store.api.error.StoreException with {@code COMPACTED} if {@code fromRevision < compactRevision()};
+     *     the changes of the compaction revision itself are still available
      */
     HistoryPage read(long fromRevision, long throughRevision, KeyRange range, int maxBytes, boolean withPrevious);
 
     /**
-     * Reads in ascending order, a large revision in parts.
+     * Reads in ascending order, and splits a large revision across pages.
      *
-     * @param fromRevision first revision wanted, inclusive
-     * @param after where the page before ended within that revision, see {@link HistoryPage#brokenOffAt}; null at first
-     * @param throughRevision last revision wanted, inclusive
+     * @param fromRevision the first revision, inclusive
+     * @param after the key at which the previous page stopped within that revision, see
+     *     {@link HistoryPage#brokenOffAt}; null for the first page
+     * @param throughRevision the last revision, inclusive
      * @throws dev.store.api.error.StoreException as {@link #read(long, long, KeyRange, int, boolean)} does
      */
     default HistoryPage read(HistoryQuery query, long fromRevision, @Nullable ByteString after, long throughRevision) {
@@ -38,20 +42,20 @@ public interface History {
     }
 
     /**
-     * The last revision made at or before a time, as the leaders' stamps tell it, among those still kept; the compaction
-     * revision if all kept ones are younger.
+     * The last retained revision whose leader timestamp is at or before a time; the compaction revision if all retained
+     * revisions are later.
      *
      * @param wallTimeMs ms since 1970
      */
     long revisionAt(long wallTimeMs);
 
     /**
-     * A part of history.
+     * One page of history.
      *
      * @param revisions the revisions with matching changes, ascending
-     * @param throughRevision every revision up to this one has been looked at; the next page starts after it
-     * @param brokenOffAt if the last of the revisions is the one after that and there in part only: the key of its last
-     *     change that is there; the next page goes on after it
+     * @param throughRevision all revisions up to this one were scanned completely; the next page starts after it
+     * @param brokenOffAt set if the page also has a part of the next revision: the key of its last change in this page,
+     *     after which the next page continues
      */
     record HistoryPage(
             List<RevisionEvents> revisions,

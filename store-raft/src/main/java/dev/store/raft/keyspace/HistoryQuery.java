@@ -1,14 +1,14 @@
 package dev.store.raft.keyspace;
 
 /**
- * Which changes a reader of history wants, and how many at a time.
+ * The filters and page sizes for a read of the history.
  *
- * @param range keys
- * @param puts whether puts are wanted
- * @param deletes whether deletions are wanted
- * @param previous also fetch the records before the changes, where still kept
- * @param pageBytes a page ends after the revision that reaches this size
- * @param partBytes a revision of more than this comes in parts, so that nobody has to hold all of it; one change always fits
+ * @param range the keys
+ * @param puts whether to return puts
+ * @param deletes whether to return deletions
+ * @param previous whether to also fetch the previous records, unless they are compacted
+ * @param pageBytes a page stops after the revision that reaches this size
+ * @param partBytes a larger revision is split, so that it is never in memory as a whole; a part has at least one change
  */
 public record HistoryQuery(
         KeyRange range, boolean puts, boolean deletes, boolean previous, int pageBytes, int partBytes) {

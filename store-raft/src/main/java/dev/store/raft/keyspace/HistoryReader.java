@@ -9,18 +9,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one page of the revision log. Never holds more than a part of a revision, of which one may have half a million
- * changes, or a few with a megabyte each.
+ * Reads one page of the revision log. It holds only a part of a large revision in memory, because a revision may have
+ * half a million changes, or several of a megabyte each.
  *
- * <p>Changes of a revision come in the order of their transaction. In one with more than {@link #ORDERED_CHANGES} changes they
- * come in the order of keys, as they are stored: whoever went on with it in the middle would have to sort all of them again.
- * Which of the two holds depends on the revision alone, so a reader can go on at another member.
+ * <p>The changes of a revision are returned in transaction order. If there are more than {@link #ORDERED_CHANGES}, they
+ * are returned in key order, as stored, because resuming in the middle would otherwise require sorting them all again.
+ * The order depends only on the revision, so a reader can resume on another member.
  */
 final class HistoryReader {
-    /** Most changes that are brought into the order of their transaction. */
+    /** The maximum number of changes that are sorted into transaction order. */
     static final int ORDERED_CHANGES = 1_000;
 
-    /** Rows looked at in one call at the most, so that a narrow watch over a long history shares the thread. */
+    /**
+     * The maximum number of rows scanned per call, so that a narrow watch over a long history does not monopolize the
+     * thread.
+     */
     private static final int MAX_ROWS = 20_000;
 
     private final OrderedReader reader;
@@ -30,7 +33,7 @@ final class HistoryReader {
     private long pageBytes;
     private long partBytes;
     private int looked;
-    /** Whether the cursor stands on a row. */
+    /** Whether the cursor is positioned on a row. */
     private boolean valid;
 
     HistoryReader(OrderedReader reader, HistoryQuery query) {
@@ -38,11 +41,13 @@ final class HistoryReader {
         this.query = query;
     }
 
-    /** A change that is wanted; its record is read again if all of them together are too large to be held. */
+    /** A matching change. If the changes together are too large to hold, the record is null and is read again later. */
     private record Place(
             int ordinal, ByteString key, @Nullable LoggedChange change) {}
 
-    /** @param after key of the first revision after which to go on, null for the whole of it */
+    /**
+     * @param after the key in the first revision after which to resume; null for the whole revision
+     */
     History.HistoryPage read(long from, @Nullable ByteString after, long through) {
         try (RowCursor rows = reader.cursor(Rows.revisionStart(from), Rows.revisionStart(through + 1))) {
             ByteString begun = after;
@@ -65,7 +70,7 @@ final class HistoryReader {
         }
     }
 
-    /** The wanted changes of the revision at which the cursor stands, or null if it has too many to be ordered. */
+    /** The matching changes of the revision at the cursor, or null if it has too many changes to sort. */
     private @Nullable List<Place> places(RowCursor rows, long revision) {
         List<Place> places = new ArrayList<>(1);
         long held = 0;
@@ -89,7 +94,7 @@ final class HistoryReader {
         return places;
     }
 
-    /** Adds the changes after a key in the order of their transaction; false if there are more than fit. */
+    /** Adds the changes after a key in transaction order. Returns false if they do not all fit. */
     private boolean addOrdered(long revision, List<Place> places, @Nullable ByteString after) {
         boolean begun = after == null;
         for (Place place : places) {
@@ -102,7 +107,9 @@ final class HistoryReader {
         return true;
     }
 
-    /** Adds the changes after a key in the order of keys, and goes on to the next revision; false if there are more than fit. */
+    /**
+     * Adds the changes after a key in key order, and moves to the next revision. Returns false if they do not all fit.
+     */
     private boolean addStored(RowCursor rows, long revision, @Nullable ByteString after) {
         ByteString from =
                 after == null ? query.range().start() : KeyRange.single(after).end();

@@ -8,17 +8,17 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * How many keys lie in a range, at one moment. The order of keys is cut into buckets, and the number of keys of each is
- * kept: only where a range begins or ends within a bucket, its keys must be counted one by one. Immutable, except that
- * neighbours in time share the borders of their buckets.
+ * An index of key counts for one state of the keyspace. The sorted keys are divided into buckets, each with its count.
+ * Counting a range needs a scan only in the buckets where the range begins and ends. Instances are immutable, and
+ * successive versions share their array of bucket borders.
  */
 final class KeyCounts {
-    /** Keys of a new bucket; it is divided when it has twice as many. */
+    /** The number of keys in a new bucket. A bucket is split when it has twice as many. */
     static final int BUCKET_KEYS = 1024;
 
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
-    /** Bucket i holds the keys from border i up to the next border; the first border is the empty string. */
+    /** Bucket i holds the keys from border i up to the next border. The first border is the empty string. */
     private final ByteString[] borders;
 
     private final int[] counts;
@@ -28,7 +28,7 @@ final class KeyCounts {
         this.counts = counts;
     }
 
-    /** Counts all keys of a cursor that stands before the first of all. */
+    /** Counts all keys of a cursor that is positioned before its first key. */
     static KeyCounts of(KeyspaceView.KeyCursor keys) {
         List<ByteString> borders = new ArrayList<>(List.of(ByteString.EMPTY));
         List<Integer> counts = new ArrayList<>();
@@ -50,7 +50,7 @@ final class KeyCounts {
     /**
      * The number of keys in a range.
      *
-     * @param oneByOne counts the keys of a part of the range, at the same moment
+     * @param oneByOne counts a part of the range by scanning the same state
      */
     long count(KeyRange range, ToLongFunction<KeyRange> oneByOne) {
         int first = bucketOf(range.start());
@@ -69,7 +69,7 @@ final class KeyCounts {
                 : count + oneByOne.applyAsLong(new KeyRange(borders[last], range.end()));
     }
 
-    /** The counts after changes. Buckets may be too large afterwards, see {@link #divided}. */
+    /** Returns the counts after the given changes. Buckets may then be too large, see {@link #divided}. */
     KeyCounts after(List<RevisionEvents> revisions) {
         int[] changed = null;
         boolean emptied = false;
@@ -91,7 +91,7 @@ final class KeyCounts {
         return emptied ? after.withoutEmpty() : after;
     }
 
-    /** Whether changes make or delete a key. */
+    /** Whether the changes create or delete any key. */
     static boolean concern(List<RevisionEvents> revisions) {
         for (RevisionEvents revision : revisions) {
             for (KeyEvent event : revision.events()) {
@@ -108,9 +108,9 @@ final class KeyCounts {
     }
 
     /**
-     * The same with no bucket of more than twice its size.
+     * Returns a copy in which oversized buckets are split.
      *
-     * @param records the records at that very moment
+     * @param records the records of exactly the same state
      */
     KeyCounts divided(RecordSource records) {
         KeyCounts divided = this;
@@ -145,7 +145,10 @@ final class KeyCounts {
         return new KeyCounts(newBorders, newCounts);
     }
 
-    /** Keys that come and go for good, as those with a time in their names do, must not leave a bucket each. */
+    /**
+     * Removes empty buckets. Otherwise keys that are never reused, such as those with a timestamp, would leave buckets
+     * behind.
+     */
     private KeyCounts withoutEmpty() {
         ByteString[] newBorders = new ByteString[borders.length];
         int[] newCounts = new int[counts.length];
@@ -159,7 +162,7 @@ final class KeyCounts {
         return new KeyCounts(Arrays.copyOf(newBorders, kept), Arrays.copyOf(newCounts, kept));
     }
 
-    /** Buckets, for tests and figures. */
+    /** The number of buckets, for tests and metrics. */
     int buckets() {
         return counts.length;
     }

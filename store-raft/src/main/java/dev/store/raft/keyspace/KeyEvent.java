@@ -5,14 +5,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change of one key.
+ * One change of one key: a put or a deletion.
  *
  * @param scopedKey the {@linkplain ScopedKey scoped key}
- * @param revision revision of the change
+ * @param revision the revision of the change
  * @param current the record that was put, or null if the key was deleted
- * @param previous the record before the change; null if there was none or if it is no longer kept
- * @param atMs leader's time of the change, ms since 1970
- * @param by principal that asked for it, empty for anonymous
+ * @param previous the record before the change; null if there was none or if it is no longer available
+ * @param atMs the leader's timestamp of the change, in ms since 1970
+ * @param by the principal that made the change; empty for an anonymous caller
  */
 public record KeyEvent(
         ByteString scopedKey,
@@ -32,7 +32,7 @@ public record KeyEvent(
         return current == null;
     }
 
-    /** Approximate size in memory of what the event refers to, in bytes, for bounding buffers. */
+    /** The approximate memory that the event retains, in bytes, for limiting buffers. */
     public int sizeBytes() {
         int size = 64 + scopedKey.size();
         size += current == null ? 0 : current.value().size() + 48;

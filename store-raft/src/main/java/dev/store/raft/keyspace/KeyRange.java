@@ -5,8 +5,8 @@ import java.util.Comparator;
 import java.util.Objects;
 
 /**
- * The half-open interval {@code start <= key < end} of {@linkplain ScopedKey scoped keys}, in the order of unsigned
- * bytes. Never empty of possible keys: {@code start < end}.
+ * The half-open range {@code start <= key < end} of {@linkplain ScopedKey scoped keys}, compared as unsigned bytes. It
+ * is never empty: {@code start < end}.
  */
 public record KeyRange(ByteString start, ByteString end) {
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
@@ -25,7 +25,9 @@ public record KeyRange(ByteString start, ByteString end) {
         return new KeyRange(key, key.concat(ZERO));
     }
 
-    /** The range of all keys with a prefix; the prefix must hold a byte other than 0xff, as every scoped one does. */
+    /**
+     * The range of all keys with a prefix. The prefix must have a byte other than 0xff, as every scoped prefix does.
+     */
     public static KeyRange prefix(ByteString prefix) {
         return new KeyRange(prefix, successor(prefix));
     }
@@ -41,7 +43,7 @@ public record KeyRange(ByteString start, ByteString end) {
         throw new IllegalArgumentException("prefix: no successor of " + prefix);
     }
 
-    /** Whether the key lies in the range. */
+    /** Whether the range contains a key. */
     public boolean contains(ByteString key) {
         return ORDER.compare(start, key) <= 0 && ORDER.compare(key, end) < 0;
     }
@@ -51,7 +53,7 @@ public record KeyRange(ByteString start, ByteString end) {
         return end.size() == start.size() + 1 && end.byteAt(start.size()) == 0 && end.startsWith(start);
     }
 
-    /** Whether some key lies in both ranges. */
+    /** Whether the two ranges have a key in common. */
     public boolean overlaps(KeyRange other) {
         return ORDER.compare(start, other.end) < 0 && ORDER.compare(other.start, end) < 0;
     }

@@ -5,16 +5,16 @@ import dev.store.api.v1.KeyValue;
 import java.util.Objects;
 
 /**
- * What is stored of one key at one revision: the value and its metadata, without the key.
+ * One MVCC version of a key: its value and metadata, without the key itself. It corresponds to etcd's {@code KeyValue}.
  *
  * @param value the value
- * @param createRevision revision at which the key was created
- * @param modRevision revision of the last put
- * @param version puts since creation, starting at 1
- * @param leaseId attached lease, 0 if none
- * @param createdAtMs leader's time of creation, ms since 1970
- * @param modifiedAtMs leader's time of the last put, ms since 1970
- * @param modifiedBy principal of the last put, empty for anonymous
+ * @param createRevision the revision at which the key was created
+ * @param modRevision the revision of the last put
+ * @param version the number of puts since creation, starting at 1
+ * @param leaseId the attached lease; 0 for none
+ * @param createdAtMs the leader's timestamp of the creation, in ms since 1970
+ * @param modifiedAtMs the leader's timestamp of the last put, in ms since 1970
+ * @param modifiedBy the principal of the last put; empty for an anonymous caller
  */
 public record KeyRecord(
         ByteString value,
@@ -31,13 +31,13 @@ public record KeyRecord(
         Objects.requireNonNull(modifiedBy, "modifiedBy");
     }
 
-    /** The same without its value. */
+    /** Returns a copy with an empty value. */
     public KeyRecord withoutValue() {
         return new KeyRecord(
                 ByteString.EMPTY, createRevision, modRevision, version, leaseId, createdAtMs, modifiedAtMs, modifiedBy);
     }
 
-    /** The public form of this record. */
+    /** Converts this record to its API message. */
     public KeyValue toKeyValue(ByteString key, boolean withValue) {
         KeyValue.Builder entry = KeyValue.newBuilder()
                 .setKey(key)

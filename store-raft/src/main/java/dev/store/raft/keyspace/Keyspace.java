@@ -12,27 +12,27 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state: what the log turns into.
+ * The replicated state machine: an MVCC key-value store with leases, to which the Raft log is applied.
  *
- * <p>{@link #apply} is deterministic: two replicas that applied the same entries hold the same bytes. It is called by
- * one thread, in log order; everything else may be called by any thread at any time. A failure of the storage is thrown
- * as {@link java.io.UncheckedIOException} or {@link IllegalStateException}, after which the process must stop.
+ * <p>{@link #apply} is deterministic: two replicas that applied the same entries hold the same bytes. One thread calls
+ * it, in log order. Any thread may call the other methods at any time. A storage failure is thrown as
+ * {@link java.io.UncheckedIOException} or {@link IllegalStateException}, after which the process must exit.
  */
 public interface Keyspace extends AutoCloseable {
     /**
-     * Applies one entry: all its effects, and its position, become durable together in one write.
+     * Applies one entry. Its effects and its log position are stored atomically, in one write.
      *
-     * <p>An entry at or below {@link #applied()} is skipped, with an empty answer, because Raft replays entries after a
-     * restart.
+     * <p>An entry at or below {@link #applied()} is skipped and returns an empty list, because Raft replays entries
+     * after a restart.
      *
      * @return one result for each command, in order
      */
     List<CommandResult> apply(LogPosition position, LogBatch batch);
 
-    /** Notes that an entry without commands (a configuration, say) has passed. */
+    /** Advances the applied position past an entry without commands, such as a configuration entry. */
     void advance(LogPosition position);
 
-    /** Position of the last entry applied. */
+    /** The position of the last applied entry. */
     LogPosition applied();
 
     /** The current revision. */
@@ -41,34 +41,34 @@ public interface Keyspace extends AutoCloseable {
     /** The compaction revision. */
     long compactRevision();
 
-    /** The cluster that the state belongs to, as far as it was restored. */
+    /** The incarnation of the cluster that the state belongs to, which changes with each restore. */
     ClusterIncarnation incarnation();
 
-    /** The highest {@link FeatureLevel} that an entry has named: later ones name no lower one. */
+    /** The highest {@link FeatureLevel} of any applied entry. Later entries never have a lower one. */
     default int featureLevel() {
         return FeatureLevel.FIRST;
     }
 
-    /** Who may do what. */
+    /** The RBAC state: users, roles and tokens. */
     AccessTable access();
 
-    /** The last wall time stamp folded in, ms since 1970; leaders stamp no less than this. */
+    /** The latest applied wall-clock timestamp, in ms since 1970. Leaders never stamp an entry with an earlier time. */
     long wallTimeMs();
 
-    /** The lease clock reached, in ms; a new leader's lease clock starts from here. */
+    /** The lease clock in ms. A new leader's lease clock continues from this value. */
     long leaseTimeMs();
 
-    /** Opens a view of what is applied now. */
+    /** Opens a consistent view of the currently applied state. */
     KeyspaceView view();
 
-    /** The newest record of a scoped key: what a {@linkplain #view view} shows of it, for less. */
+    /** The latest record of a scoped key. The result is the same as from a {@linkplain #view view}, but cheaper. */
     default Newest newest(ByteString scopedKey) {
         try (KeyspaceView view = view()) {
             return new Newest(view.revision(), view.get(scopedKey, 0).orElse(null));
         }
     }
 
-    /** Past changes. */
+    /** The history of past changes. */
     History history();
 
     /** A lease by id. */
@@ -80,34 +80,36 @@ public interface Keyspace extends AutoCloseable {
     /** The scoped keys attached to a lease, in order; empty if there is no such lease. */
     List<ByteString> leaseKeys(long leaseId);
 
-    /** Rolling hashes at recent positions, the newest last; equal on all replicas at equal indexes. */
+    /** The rolling state hashes at recent indexes, latest last. All replicas have the same hash at the same index. */
     List<IndexHash> recentHashes();
 
-    /** Completes when forgotten versions up to this revision are removed from the live data of this member's files. */
+    /** Completes when the compacted versions up to this revision have been removed from this member's live data. */
     CompletableFuture<Void> awaitPhysicalCompaction(long revision);
 
     /**
-     * Writes a consistent copy of the state into a new folder; on the apply thread or while it stands still. Cheap:
-     * immutable files are linked, not copied.
+     * Writes a consistent copy of the state into a new directory. Call it on the apply thread, or while that thread is
+     * paused. It is cheap, because immutable files are hard-linked.
      *
-     * @param folder must not exist, its parent must, on the same file system
+     * @param folder must not exist; its parent must exist, on the same file system
      */
     void checkpoint(Path folder);
 
-    /** Flushes what is in memory to files, so that a following {@link #checkpoint} stalls applying for less time. */
+    /**
+     * Flushes the memtables to files, so that a following {@link #checkpoint} blocks the apply thread for less time.
+     */
     void flush();
 
-    /** Figures for status and metrics. */
+    /** Storage statistics, for the status and for metrics. */
     KeyspaceFigures figures();
 
     @Override
     void close();
 
     /**
-     * The record that a key has at a revision.
+     * The record of a key at a revision.
      *
-     * @param revision what was current at some moment of the call
-     * @param keyRecord the record at that revision, or null if there was none
+     * @param revision a revision that was current at some moment during the call
+     * @param keyRecord the record at that revision, or null if the key did not exist
      */
     record Newest(long revision, @Nullable KeyRecord keyRecord) {}
 
@@ -115,13 +117,13 @@ public interface Keyspace extends AutoCloseable {
     record IndexHash(long index, long hash) {}
 
     /**
-     * Figures of the storage.
+     * Storage statistics.
      *
-     * @param diskBytes bytes on disk
-     * @param liveBytes estimated bytes of live data
-     * @param estimatedKeys estimated number of keys
-     * @param physicallyCompactedRevision forgotten versions up to here are removed
-     * @param stateHash rolling hash at {@link #applied()}
+     * @param diskBytes the size on disk
+     * @param liveBytes the estimated size of the live data
+     * @param estimatedKeys the estimated number of keys
+     * @param physicallyCompactedRevision compacted versions up to this revision are removed from the files
+     * @param stateHash the rolling hash at {@link #applied()}
      * @param appliedIndex the log index that the hash belongs to
      */
     record KeyspaceFigures(

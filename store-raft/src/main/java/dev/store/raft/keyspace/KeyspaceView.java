@@ -8,27 +8,27 @@ import dev.store.api.v1.TxnResult;
 import java.util.Optional;
 
 /**
- * The keyspace as it was at one moment. Holds resources of the storage: close it, and soon (a view that lives long
- * keeps old files on disk). Not safe for use by several threads at once.
+ * A consistent, read-only snapshot of the keyspace, like a read transaction in etcd. Close it promptly, because a
+ * long-lived view keeps old files on disk. Not thread-safe.
  *
- * <p>Requests are validated by {@link Requests} before they come here; all methods throw
- * {@link dev.store.api.error.StoreException} with {@code COMPACTED} or {@code FUTURE_REVISION} for revisions that cannot
- * be read.
+ * <p>Requests must already be validated by {@code Requests}. All methods throw
+ * {@link dev.store.api.error.StoreException} with {@code COMPACTED} or {@code FUTURE_REVISION} for a revision that
+ * cannot be read.
  */
 public interface KeyspaceView extends AutoCloseable {
-    /** The revision that the view shows. */
+    /** The revision of the view. */
     long revision();
 
-    /** The compaction revision at that moment. */
+    /** The compaction revision when the view was opened. */
     long compactRevision();
 
-    /** The record of a scoped key at a revision, 0 for the view's own. */
+    /** The record of a scoped key at a revision (0 for the view's own). */
     Optional<KeyRecord> get(ByteString scopedKey, long revision);
 
-    /** Evaluates a range, with paging, filters and sorting. */
+    /** Evaluates a range request, with pagination, filters and sorting. */
     RangeResult range(String namespace, Range range);
 
-    /** Evaluates a transaction without put and delete. */
+    /** Evaluates a transaction that has no put or delete. */
     TxnResult readOnlyTxn(String namespace, Txn txn);
 
     /** Reads records of a range of scoped keys in ascending order at a revision (0 for the view's own). */
@@ -45,15 +45,18 @@ public interface KeyspaceView extends AutoCloseable {
         return count;
     }
 
-    /** Hash and number of all entries at a revision (0 for the view's own), equal on all members. */
+    /**
+     * The hash and the number of all key-value pairs at a revision (0 for the view's own). Both are equal on all
+     * members.
+     */
     ContentHash hash(long revision);
 
     @Override
     void close();
 
-    /** Moves over records in ascending key order. Starts before the first one. */
+    /** Iterates over records in ascending key order. It starts before the first record. */
     interface KeyCursor extends AutoCloseable {
-        /** Moves on; false at the end. */
+        /** Moves to the next record; false if there is none. */
         boolean next();
 
         ByteString scopedKey();
@@ -64,6 +67,6 @@ public interface KeyspaceView extends AutoCloseable {
         void close();
     }
 
-    /** A hash over entries, and how many they are. */
+    /** A hash over key-value pairs, and their number. */
     record ContentHash(long hash, long entries) {}
 }

@@ -48,12 +48,12 @@ public final class LeaseAccess {
         return new LeaseAccess(table, principal, rights, FeatureLevel.NEWEST);
     }
 
-    /** Whether the caller owns a lease, or stands in for its owner. */
+    /** Whether the caller owns a lease, or may act for its owner. */
     public boolean owns(LeaseState lease) {
         return relation(lease) == Relation.OWNER;
     }
 
-    /** Whether a lease has an owner that the caller does not stand in for. */
+    /** Whether a lease has an owner for which the caller may not act. */
     public boolean isForeign(LeaseState lease) {
         return relation(lease) == Relation.OTHER;
     }
@@ -65,7 +65,10 @@ public final class LeaseAccess {
         }
     }
 
-    /** Whether the caller may know of a scoped key on a lease. Every team may read session keys, so those prove nothing. */
+    /**
+     * Whether the caller may see a scoped key on a lease. Every team may read session keys, so that permission is not
+     * enough for a foreign lease.
+     */
     public boolean maySee(LeaseState lease, ByteString scopedKey) {
         if (isSessionKey(scopedKey) && isForeign(lease)) {
             return rights.allows(Demand.read(AccessKind.ACCESS_KIND_KEYS, lease.namespace(), NameSpan.ALL));

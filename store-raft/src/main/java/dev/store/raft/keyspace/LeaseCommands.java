@@ -21,9 +21,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the commands that are about leases. */
+/** Applies the lease commands: grant, revoke, renew, checkpoint and expire. */
 final class LeaseCommands {
-    /** A lease with fewer keys costs too little to be told of. */
+    /** The minimum number of keys at which a lease's key count is reported. Expiring a smaller lease is cheap. */
     private static final int TOLD_KEYS = 16;
 
     private final BatchApplier batch;
@@ -52,19 +52,19 @@ final class LeaseCommands {
         }
     }
 
-    /** Leases of this entry that were granted or changed and still live. */
+    /** The leases that this entry granted or changed, and that still exist. */
     Set<Long> changed() {
         return changed;
     }
 
-    /** Leases that this entry ended. */
+    /** The leases that this entry revoked or expired. */
     Set<Long> ended() {
         return ended;
     }
 
     /**
-     * Notes that a lease has so many keys more. The leader is told now and then, as it ends only so many keys at a time: each
-     * time that their number has doubled.
+     * Records that keys were attached to a lease. The leader limits how many keys it expires at once, so it is notified
+     * each time the count has doubled.
      */
     void attached(long id, int more) {
         LeaseState lease = more > 0 ? leases.get(id) : null;
@@ -75,7 +75,7 @@ final class LeaseCommands {
         }
     }
 
-    /** Takes back a lease that was granted by the very command that now fails. */
+    /** Rolls back a lease that was granted by the command that is now failing. */
     void undoGrant(long id) {
         if (leases.get(id) != null) {
             leases.remove(id, image);
@@ -94,8 +94,8 @@ final class LeaseCommands {
                     "lease_id: " + id + " exists (expected: an unused one, or 0 to let one be chosen)");
         }
         batch.demandRoomForLease();
-        // A deadline that would be measured from an earlier leader's last stamp, and so lie too early, is not relied
-        // on.
+        // Without a stamp from this term, the deadline counts from an earlier leader's last stamp and is too early to
+        // rely on.
         boolean keptAlive = grant.getTtlMs() <= LeaseState.SHORT_TTL_MS || !batch.isStampedInTerm();
         long deadlineMs = batch.leaseTimeMs() + grant.getTtlMs();
         put(new LeaseState(
@@ -114,7 +114,7 @@ final class LeaseCommands {
                 .build();
     }
 
-    /** Ends a lease that another command has made needless. */
+    /** Revokes a lease that another command has made obsolete, if it exists. */
     void revokeIfPresent(long id, String namespace, String principal) {
         LeaseState lease = leases.get(id);
         if (lease != null && lease.namespace().equals(namespace)) {
@@ -122,7 +122,7 @@ final class LeaseCommands {
         }
     }
 
-    /** How many keys are on leases. */
+    /** The total number of keys attached to these leases. */
     int attachedKeys(List<Long> ids) {
         int keys = 0;
         for (long id : ids) {
@@ -133,7 +133,7 @@ final class LeaseCommands {
     }
 
     private RevokeLeaseResult revoke(LeaseState lease, String principal) {
-        // The keys are scoped already; they may lie in both areas.
+        // The keys are already scoped, and may be in either area.
         return revoke(lease, batch.mutation(Scope.user(lease.namespace()), principal));
     }
 
@@ -158,7 +158,8 @@ final class LeaseCommands {
                 continue;
             }
             result.addLeaseIds(id);
-            // Also one that is kept alive gets a new epoch: its leader asks because an expiry may be in the log.
+            // A lease that is already marked as kept alive also gets a new epoch, because an expiry for it may be in
+            // the log.
             put(with(lease, lease.deadlineMs(), true));
         }
         return result.build();
@@ -180,9 +181,9 @@ final class LeaseCommands {
     }
 
     /**
-     * Ends the leases whose time has passed. What the proposer saw is checked again: another term means that it was
-     * deposed since, and another epoch that the owner has been heard, so that its expiry finds nothing to end
-     * (etcd #15247).
+     * Expires the leases whose deadlines have passed, after checking again what the proposer saw. A different term
+     * means that the proposer was deposed since. A different epoch means that the lease was renewed, so the expiry does
+     * not apply (etcd #15247).
      */
     private LeasesResult expire(ExpireLeases expire, String principal) {
         LeasesResult.Builder result = LeasesResult.newBuilder();
@@ -195,7 +196,8 @@ final class LeaseCommands {
                 try {
                     revoke(lease, principal);
                 } catch (StoreException e) {
-                    // The entry is full. The leader finds that the others have not ended, and asks again.
+                    // The entry's budget is exhausted. The leader sees that the remaining leases still exist, and
+                    // proposes them again.
                     break;
                 }
                 result.addLeaseIds(lease.id());
@@ -217,8 +219,8 @@ final class LeaseCommands {
     }
 
     /**
-     * An epoch greater than any given before: a lease that is granted anew under the id of an old one must not have an
-     * epoch that a command meant for the old one may name.
+     * Returns an epoch greater than all earlier ones. A lease that reuses the id of an old lease must not get an epoch
+     * that a command for the old lease could name.
      */
     private long nextEpoch() {
         return (batch.index() << 20) + ++epochsGiven;

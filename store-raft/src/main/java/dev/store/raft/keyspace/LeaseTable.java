@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
-/** All leases, in memory and as rows. Changed by the apply thread only; read by any. */
+/** All leases, in memory and as stored rows. Only the apply thread changes them; any thread may read them. */
 final class LeaseTable {
     private final ConcurrentSkipListMap<Long, LeaseState> leases = new ConcurrentSkipListMap<>();
-    /** The map would count them one by one. */
+    /** Tracked separately, because the map's own size() is a scan. */
     private int size;
 
     private final OwnerRows owners = new OwnerRows();
@@ -44,7 +44,7 @@ final class LeaseTable {
         return leases.get(leaseId);
     }
 
-    /** A lease of a namespace; throws if there is none. */
+    /** Returns a lease of a namespace, or throws {@code LEASE_NOT_FOUND}. */
     LeaseState require(long leaseId, String namespace) {
         LeaseState lease = leases.get(leaseId);
         if (lease == null || !lease.namespace().equals(namespace)) {
@@ -77,7 +77,7 @@ final class LeaseTable {
         image.delete(Rows.lease(leaseId));
     }
 
-    /** Notes that a lease has more or fewer keys. A lease that ends with its keys is not there any more. */
+    /** Adjusts the number of keys on a lease. Does nothing for a lease that was removed together with its keys. */
     void count(long leaseId, int change) {
         leases.computeIfPresent(
                 leaseId,
@@ -93,7 +93,7 @@ final class LeaseTable {
                         lease.owner()));
     }
 
-    /** Scoped keys attached to a lease as the reader shows them. */
+    /** The scoped keys attached to a lease, as the reader sees them. */
     static List<ByteString> keys(OrderedReader reader, long leaseId) {
         List<ByteString> keys = new ArrayList<>();
         try (RowCursor rows = reader.cursor(Rows.attachmentsStart(leaseId), Rows.attachmentsStart(leaseId + 1))) {

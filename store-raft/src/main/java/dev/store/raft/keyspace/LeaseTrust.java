@@ -5,9 +5,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers who attached the last key to a lease, and was then found to be allowed to change all that is on it: a lease may have
- * ten thousand keys, and is not looked through for each. Says nothing that is not in the state too, so that members may remember
- * different things.
+ * Caches, for each lease, the last caller that attached a key and was authorized to change all keys on the lease. A
+ * lease may have ten thousand keys, and the cache avoids checking all of them for each attachment. It holds only facts
+ * that follow from the state, so its content may differ between members.
  */
 final class LeaseTrust {
     private static final int MAX_LEASES = 10_000;
@@ -15,7 +15,7 @@ final class LeaseTrust {
     private final TreeMap<Long, String> last = new TreeMap<>();
     private @Nullable AccessTable rights;
 
-    /** Whether a principal was the last one, and rights are as they were then. */
+    /** Whether a principal is the cached one for a lease, and the permissions are unchanged since. */
     boolean isLast(long leaseId, String principal, AccessTable now) {
         if (rights != now) {
             last.clear();
@@ -24,7 +24,7 @@ final class LeaseTrust {
         return principal.equals(last.get(leaseId));
     }
 
-    /** Notes that a principal may change all keys on a lease, and attaches one now. */
+    /** Records that a principal may change all keys on a lease, and is attaching one. */
     void attaches(long leaseId, String principal) {
         if (last.size() >= MAX_LEASES) {
             last.clear();
@@ -32,7 +32,7 @@ final class LeaseTrust {
         last.put(leaseId, principal);
     }
 
-    /** Notes that somebody attaches a key without having been asked. */
+    /** Invalidates a lease's entry, because a key is attached without that check. */
     void unknown(long leaseId) {
         last.remove(leaseId);
     }

@@ -13,17 +13,18 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who holds a lock, by its queue alone: an exclusive entry, when none stands before it; a shared one, when no exclusive
- * one does; an entry of a semaphore of N, when fewer than N do.
+ * Decides which entries hold a lock, from its queue alone, and checks the fencing tokens that a write requires. An
+ * exclusive entry holds the lock if no entry precedes it. A shared entry holds it if no exclusive entry precedes it. An
+ * entry of a semaphore with N permits holds it if fewer than N entries precede it.
  */
 public final class LockGuards {
     private LockGuards() {}
 
     /**
-     * An entry of the queue of a lock.
+     * An entry in the queue of a lock.
      *
-     * @param key key of its record, without the scope
-     * @param keyRecord what is stored of it
+     * @param key the key of its record, without the scope
+     * @param keyRecord its stored record
      */
     public record LockEntry(ByteString key, KeyRecord keyRecord) {
         /** Its fencing token. */
@@ -31,17 +32,17 @@ public final class LockGuards {
             return RecordKey.number(key);
         }
 
-        /** What the entry says of itself. */
+        /** Parses the entry's record. */
         public LockWaiterRecord waiter() {
             try {
                 return LockWaiterRecord.parseFrom(keyRecord.value());
             } catch (InvalidProtocolBufferException e) {
-                throw new IllegalStateException("record of a lock with token " + token() + ": not readable", e);
+                throw new IllegalStateException("record of a lock with token " + token() + ": cannot be parsed", e);
             }
         }
     }
 
-    /** Checks the form of guards before anything is proposed. */
+    /** Validates the lock guards of a request before it is proposed. */
     static void check(List<LockGuard> guards) {
         if (guards.size() > Limits.LOCK_GUARDS) {
             throw new StoreException(
@@ -86,17 +87,17 @@ public final class LockGuards {
         }
     }
 
-    /** The entry with a token, if it holds the lock in what a view shows. */
+    /** The entry with a fencing token, if it holds the lock in a view. */
     public static Optional<LockEntry> holding(KeyspaceView view, String namespace, String name, long token) {
         return Optional.ofNullable(holding(source(view), namespace, name, token));
     }
 
-    /** The one that has held the lock longest in what a view shows. */
+    /** The entry that has held the lock longest in a view. */
     public static Optional<LockEntry> firstHolder(KeyspaceView view, String namespace, String name) {
         return Optional.ofNullable(firstHolder(source(view), namespace, name));
     }
 
-    /** The error for a token that does not hold the lock, with who holds it. */
+    /** The error for a fencing token that does not hold the lock. It names the current holder. */
     public static StoreException notHeld(String name, long token, Optional<LockEntry> holder) {
         String held = holder.map(
                         entry -> "it is held by \"" + entry.waiter().getOwner() + "\" under token " + entry.token())
@@ -109,7 +110,7 @@ public final class LockGuards {
                 null);
     }
 
-    /** What errors tell programs of a holder. */
+    /** The machine-readable error details that describe a holder. */
     public static Map<String, String> details(Optional<LockEntry> holder) {
         return holder.map(entry -> Map.of(
                         "holder_token",

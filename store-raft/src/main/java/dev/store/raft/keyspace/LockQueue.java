@@ -3,30 +3,31 @@ package dev.store.raft.keyspace;
 import com.google.protobuf.ByteString;
 
 /**
- * One of the queues of a lock: its entries are records of one range of keys, in the order of their tokens.
+ * One of the wait queues of a lock. Its entries are the records in one key range, ordered by fencing token.
  *
- * <p>Exclusive and shared entries of one lock stand in two queues that are served as one, in the order of tokens; a
- * semaphore has one queue, whose name holds the number of permits. A name is used either as a lock or as a semaphore of
- * one number: while there are entries, others are refused when they ask.
+ * <p>The exclusive and shared entries of a lock are in two queues that are served as one, in token order. A semaphore
+ * has one queue, whose name includes the number of permits. A name is used either as a lock or as a semaphore with one
+ * number of permits: while it has entries, other uses are refused.
  *
- * @param kind which kind
- * @param permits how many may hold at a time, at least 1; 1 for an exclusive lock, 0 (no bound) for a shared one
+ * @param kind the kind of the queue
+ * @param permits the maximum number of concurrent holders: 1 for an exclusive lock, 0 (unlimited) for a shared lock,
+ *     and at least 1 for a semaphore
  */
 public record LockQueue(Kind kind, int permits) {
-    /** What the entries ask for. */
+    /** The kind of access that the entries request. */
     public enum Kind {
-        /** To hold alone. */
+        /** Exclusive access. */
         EXCLUSIVE,
-        /** To hold together with others who ask for the same. */
+        /** Access shared with other entries of this kind. */
         SHARED,
         /** One of several permits. */
         SEMAPHORE
     }
 
-    /** The queue of those who want to hold alone. */
+    /** The queue of exclusive requests. */
     public static final LockQueue EXCLUSIVE = new LockQueue(Kind.EXCLUSIVE, 1);
 
-    /** The queue of those who share. */
+    /** The queue of shared requests. */
     public static final LockQueue SHARED = new LockQueue(Kind.SHARED, 0);
 
     private static final ByteString SEMAPHORES = ByteString.copyFromUtf8("s");
@@ -39,7 +40,7 @@ public record LockQueue(Kind kind, int permits) {
         return new LockQueue(Kind.SEMAPHORE, permits);
     }
 
-    /** The part of keys that names the queue. */
+    /** The key component that names the queue. */
     public String part() {
         return switch (kind) {
             case EXCLUSIVE -> "x";
@@ -57,7 +58,7 @@ public record LockQueue(Kind kind, int permits) {
         };
     }
 
-    /** What the keys of all entries of the queue start with; the token follows, as eight bytes. */
+    /** The key prefix of the queue's entries. The token follows as eight bytes. */
     public ByteString prefix(String name) {
         return RecordKey.of(RecordKind.LOCK_WAITER, name, part());
     }
@@ -67,7 +68,7 @@ public record LockQueue(Kind kind, int permits) {
         return RecordKey.numbered(prefix(name), token);
     }
 
-    /** What the keys of entries start with in the queue of a semaphore of any number of permits. */
+    /** The key prefix of a semaphore's entries, for any number of permits. */
     public static ByteString semaphorePrefix(String name) {
         return RecordKey.of(RecordKind.LOCK_WAITER, name).concat(SEMAPHORES);
     }

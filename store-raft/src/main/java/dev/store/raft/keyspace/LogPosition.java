@@ -1,10 +1,10 @@
 package dev.store.raft.keyspace;
 
 /**
- * Where an entry stands in the Raft log.
+ * The term and index of a Raft log entry.
  *
- * @param term term of the leader that proposed it
- * @param index its index, from 0; -1 stands for "before the first entry"
+ * @param term the term of the leader that proposed it
+ * @param index its index, from 0; -1 means "before the first entry"
  */
 public record LogPosition(long term, long index) {
     /** Before the first entry of the log. */

@@ -5,11 +5,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A row of the revision log: one change of one key at one revision.
  *
- * @param ordinal place of the change in its transaction
- * @param previousRevision revision of the record that this change replaced or deleted; 0 if the key did not exist
+ * @param ordinal the position of the change in its transaction
+ * @param previousRevision the revision of the record that this change replaced or deleted; 0 if the key did not exist
  * @param current the record that was put, or null for a deletion
- * @param atMs leader's time of the change, ms since 1970
- * @param by who asked for it
+ * @param atMs the leader's timestamp of the change, in ms since 1970
+ * @param by the principal that made the change
  */
 record LoggedChange(
         int ordinal, long previousRevision, @Nullable KeyRecord current, long atMs, String by) {

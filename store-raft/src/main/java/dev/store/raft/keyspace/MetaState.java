@@ -1,14 +1,14 @@
 package dev.store.raft.keyspace;
 
 /**
- * The row that is written with every batch: how far the log is applied, and what it came to.
+ * The metadata row that is written with every entry: the applied position, revisions, clocks and state hash.
  *
- * @param applied position of the last entry applied
- * @param revision current revision
- * @param compactRevision compaction revision
- * @param wallTimeMs last wall time folded in
- * @param leaseTimeMs lease clock
- * @param hash rolling hash of everything applied
+ * @param applied the position of the last applied entry (etcd's consistent index)
+ * @param revision the current revision
+ * @param compactRevision the compaction revision
+ * @param wallTimeMs the latest applied wall-clock timestamp
+ * @param leaseTimeMs the lease clock
+ * @param hash the rolling hash of everything applied
  */
 record MetaState(
         LogPosition applied, long revision, long compactRevision, long wallTimeMs, long leaseTimeMs, long hash) {
@@ -39,7 +39,7 @@ record MetaState(
                 Rows.getLong(row, 48));
     }
 
-    /** The state after a leap to a revision below which nothing can be read. */
+    /** The state after a jump to a revision, which also becomes the compaction revision. */
     MetaState leaptTo(long leapRevision) {
         return new MetaState(applied, leapRevision, leapRevision, wallTimeMs, leaseTimeMs, hash);
     }

@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One command's changes of keys before they take effect: if the command fails on the way, the mutation is dropped and
- * nothing has happened.
+ * The uncommitted key changes of one command, like a write transaction in etcd. If the command fails, the mutation is
+ * discarded and has no effect.
  */
 final class Mutation implements TxnEvaluator.Effects {
     private final RecordSource base;
@@ -32,22 +32,22 @@ final class Mutation implements TxnEvaluator.Effects {
     private final Stamp stamp;
     private final Changes changes;
     private final boolean bounded;
-    /** Keys more or fewer on each lease. */
+    /** The change in the number of keys on each lease. */
     private final Map<Long, Integer> attached = new TreeMap<>();
 
     /**
-     * What every change of a command carries.
+     * The metadata that all changes of a command share.
      *
-     * @param scope what the keys are relative to
-     * @param revision revision at which the command will take effect if it changes anything
-     * @param atMs time of the change, ms since 1970
-     * @param by who asked
+     * @param scope the namespace and area of the keys
+     * @param revision the revision that the command gets if it changes anything
+     * @param atMs the time of the change, in ms since 1970
+     * @param by the caller's principal
      */
     record Stamp(Scope scope, long revision, long atMs, String by) {}
 
     /**
-     * @param values which values that are replaced or deleted may still be held
-     * @param budget how much may be changed
+     * @param values limits the memory for replaced and deleted values
+     * @param budget limits the size of the changes
      */
     Mutation(
             RecordSource base,
@@ -70,7 +70,7 @@ final class Mutation implements TxnEvaluator.Effects {
         return changes;
     }
 
-    /** The records with the changes so far. */
+    /** The records, including the changes so far. */
     StagedRecords records() {
         return records;
     }
@@ -87,7 +87,7 @@ final class Mutation implements TxnEvaluator.Effects {
 
     @Override
     public RangeResult range(Range range) {
-        // Within a write, a range sees the writes before it; the revision is the one that they will have.
+        // A range within a write sees the earlier writes of the command, and reports the revision that they will get.
         long revision = changes.isEmpty() ? stamp.revision - 1 : stamp.revision;
         return rules == TxnRules.ETCD
                 ? WholeRange.evaluate(records, stamp.scope, range, revision)
@@ -155,7 +155,7 @@ final class Mutation implements TxnEvaluator.Effects {
         return result.setDeleted(changes.size() - before).build();
     }
 
-    /** Holds no more of a record than its head, as all of them together may be larger than the memory. */
+    /** Deletes a range without retaining the values, which together may not fit into memory. */
     private void deleteAll(KeyRange range, Delete delete, DeleteResult.Builder result) {
         int before = changes.size();
         long bytes = 0;
@@ -173,7 +173,7 @@ final class Mutation implements TxnEvaluator.Effects {
         }
     }
 
-    /** Adds a deleted entry to the answer if it is wanted there; returns the bytes of all that were added. */
+    /** Adds a deleted key-value pair to the result if the request asks for it. Returns the total bytes added so far. */
     private long answer(Delete delete, DeleteResult.Builder result, long before, ByteString key, KeyRecord previous) {
         if (!delete.getReturnPrevious()) {
             return before;
@@ -201,7 +201,7 @@ final class Mutation implements TxnEvaluator.Effects {
         }
     }
 
-    /** Changes of the number of keys on leases; to be taken over with the events. */
+    /** The changes in the number of keys on each lease, to be committed with the events. */
     Map<Long, Integer> attachedChanges() {
         return attached;
     }

@@ -8,8 +8,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest records of the storage, with those that were used last in memory. Read by any thread; the apply thread tells
- * it what it has written.
+ * The latest records in the storage, with a cache of the recently used ones. Any thread may read. The apply thread
+ * updates the cache after each write.
  */
 final class NewestRecords implements RecordSource {
     private final CurrentRecords stored;
@@ -25,7 +25,10 @@ final class NewestRecords implements RecordSource {
         this.cache = new RowCache(cacheBytes);
     }
 
-    /** Notes changes that are in the storage now. To be called before readers are told of their revision. */
+    /**
+     * Updates the cache with changes that are now in the storage. Call this before their revision is published to
+     * readers.
+     */
     void written(List<RevisionEvents> revisions) {
         for (RevisionEvents revision : revisions) {
             for (KeyEvent event : revision.events()) {

@@ -18,9 +18,9 @@ import org.apache.ratis.server.RaftServerConfigKeys.Log;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** The settings of Ratis, each with the reason why it is not the default. */
+/** Builds the Ratis configuration. A comment explains each setting that differs from the default. */
 public final class RaftSettings {
-    /** Settings of our own, which Ratis hands to the state machine with the others. */
+    /** Store's own properties, which Ratis passes to the state machine along with the others. */
     private static final String ENTRIES_KEPT = "store.log.entries.kept";
 
     private static final String BYTES_KEPT = "store.log.bytes.kept";
@@ -36,7 +36,7 @@ public final class RaftSettings {
         timings(p, options.timings());
         log(p, options.storage());
         snapshots(p);
-        // Answers of Ratis are empty, and repeated operations are known to the keyspace: this cache only costs heap.
+        // Ratis' replies are empty, and the keyspace deduplicates retries, so the retry cache only costs heap.
         RaftServerConfigKeys.RetryCache.setExpiryTime(p, millis(10_000));
         RaftServerConfigKeys.RetryCache.setStatisticsExpiryTime(p, millis(60_000));
         return p;
@@ -49,11 +49,12 @@ public final class RaftSettings {
         GrpcConfigKeys.Server.setPort(p, Integer.parseInt(endpoint.substring(colon + 1)));
         GrpcConfigKeys.setMessageSizeMax(p, SizeInBytes.valueOf(64L << 20));
         GrpcConfigKeys.setFlowControlWindow(p, SizeInBytes.valueOf(4L << 20));
-        // Heartbeats on a channel of their own, or data delays them until followers campaign (RATIS-1465).
+        // Heartbeats need a separate channel. Otherwise entries delay them until followers start an election
+        // (RATIS-1465).
         GrpcConfigKeys.Server.setHeartbeatChannel(p, true);
-        // Eight times this is how long a part of a snapshot may be without an answer, and how long Ratis 3.3.0 goes on
-        // waiting on a stream to a follower that is gone (StreamObserverWithTimeout.acquire is not told of the error);
-        // meanwhile one that has come back is sent nothing.
+        // A snapshot chunk may go without a reply for eight times this timeout. That is also how long Ratis 3.3.0 keeps
+        // waiting on a stream to a dead follower, because StreamObserverWithTimeout.acquire never sees the error. A
+        // follower that has restarted receives nothing during that time.
         GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(p, millis(2_000));
         GrpcConfigKeys.Server.setInstallSnapshotRequestElementLimit(p, SnapshotParts.UNANSWERED);
     }
@@ -68,46 +69,45 @@ public final class RaftSettings {
         RaftServerConfigKeys.Rpc.setSlownessTimeout(p, millis(20_000));
         RaftServerConfigKeys.Rpc.setRequestTimeout(p, millis(Math.max(3_000, 3 * max)));
         RaftServerConfigKeys.Notification.setNoLeaderTimeout(p, millis(5_000));
-        // A leader that lost its majority may be the only one with the newest log: 10 s without it are an outage.
+        // A leader that lost its majority may be the only member with the latest log. Barring it for 10 s is an outage.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(p, millis(Math.max(1_000, max)));
         RaftServerConfigKeys.LeaderElection.setPreVote(p, true);
-        // A process that was stopped for long (SIGSTOP, a suspended machine) only has to catch up.
+        // A process that was paused for a long time (SIGSTOP, a suspended machine) only needs to catch up.
         RaftServerConfigKeys.setCloseThreshold(p, TimeDuration.valueOf(10, TimeUnit.MINUTES));
         Log.Appender.setRetryPolicy(p, retries(min));
     }
 
     /**
-     * How long the appender sleeps after a failure, by the number of failures in a row: {@code TIME,TIMES} pairs. By default
-     * up to 7.5 s from the thirtieth on, whoever has come back meanwhile: it then heard from its leader twice in 12 s, and
-     * campaigned in between. From the 1031st on it would not sleep at all.
+     * The appender's retry policy: {@code TIME,TIMES} pairs that give the sleep after a number of consecutive failures.
+     * By default it sleeps for up to 7.5 s from the thirtieth failure on, even if the follower is back. Such a follower
+     * heard from its leader twice in 12 s, and started elections in between. From the 1031st failure on, the default
+     * would not sleep at all.
      */
     static String retries(long electionMinMillis) {
-        // As often as there may be heartbeats (LogAppender.getHeartbeatWaitTimeMs); Ratis takes half to one and a half
-        // of it.
+        // The shortest heartbeat interval (LogAppender.getHeartbeatWaitTimeMs). Ratis applies a jitter of 0.5 to 1.5.
         return "1ms,10, " + electionMinMillis / 4 + "ms," + Integer.MAX_VALUE;
     }
 
     private static void log(RaftProperties p, ReplicaOptions.Storage storage) {
-        // Composed appends wedge a follower for ever after one failure, and are slower (RATIS-2235).
+        // Composed appends block a follower forever after one failure, and are slower (RATIS-2235).
         Log.setAppendEntriesComposeEnabled(p, false);
-        // Saves an entry written and synced for each commit.
+        // This avoids writing and syncing an extra entry for each commit.
         Log.setLogMetadataEnabled(p, false);
-        // Both would acknowledge what is not on disk.
+        // Both options would acknowledge entries that are not on disk.
         Log.setUnsafeFlushEnabled(p, false);
         Log.setAsyncFlushEnabled(p, false);
         Log.setCorruptionPolicy(p, Log.CorruptionPolicy.EXCEPTION);
         Log.setSegmentSizeMax(p, SizeInBytes.valueOf(storage.segmentBytes()));
         Log.setPreallocatedSize(p, SizeInBytes.valueOf(Math.min(4L << 20, storage.segmentBytes())));
-        // Entries of the open segment and of so many closed ones stay on the heap, for followers that lag.
+        // The open segment and this many closed segments stay on the heap, for lagging followers.
         Log.setSegmentCacheNumMax(p, 1);
         Log.setSegmentCacheSizeMax(p, SizeInBytes.valueOf(storage.segmentBytes()));
         Log.setWriteBufferSize(p, SizeInBytes.valueOf(8L << 20));
         Log.Appender.setBufferByteLimit(p, SizeInBytes.valueOf(Proposer.ENTRY_LIMIT_BYTES));
         Log.Appender.setInstallSnapshotEnabled(p, true);
         Log.Appender.setWaitTimeMin(p, TimeDuration.valueOf(1, TimeUnit.MILLISECONDS));
-        // The log must not grow for as long as a member is away; a snapshot brings it back. The state machine says how
-        // far
-        // it is cut: where Ratis kept entries of its own accord, it would only count them.
+        // The log must not grow for as long as a member is down; that member catches up from a snapshot. The state
+        // machine decides how far to purge, because Ratis' own retention counts only entries, not bytes.
         Log.setPurgeUptoSnapshotIndex(p, true);
         Log.setPurgePreservationLogNum(p, 0);
         Log.setPurgeGap(p, 1);
@@ -115,13 +115,13 @@ public final class RaftSettings {
         p.setLong(BYTES_KEPT, storage.logBytesKept());
     }
 
-    /** How the log in a folder is cut. */
+    /** The retention policy for the log in a directory. */
     public static LogRetention retention(RaftProperties p, Path logFolder, LogNeeds needs) {
         return new LogRetention(logFolder, p.getLong(ENTRIES_KEPT, 0L), p.getLong(BYTES_KEPT, 0L), needs);
     }
 
     private static void snapshots(RaftProperties p) {
-        // SnapshotSchedule decides by bytes and time; this would count entries.
+        // SnapshotSchedule decides by bytes and time. Ratis' trigger would count entries.
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(p, false);
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(p, false);
         RaftServerConfigKeys.Snapshot.setTriggerWhenRemoveEnabled(p, false);

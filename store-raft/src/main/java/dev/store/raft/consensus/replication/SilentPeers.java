@@ -9,12 +9,12 @@ import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * Decides when the connections to a member are replaced because nothing comes back over them.
+ * Decides when to replace the connections to an unresponsive member.
  *
- * <p>A machine that disappears does not close its connections, and Linux keeps them for about 15 minutes. Ratis 3.3.0 sets no
- * keepalive, and gRPC resolves a name again only when a connection ends, so a member that returns under its name at another
- * address would stay cut off. A keepalive would not be enough: it does not end a connection that was accepted and never
- * answered, and older members close connections that send pings.
+ * <p>A machine that disappears does not close its connections, and Linux keeps them for about 15 minutes. Ratis 3.3.0
+ * sets no keepalive, and gRPC resolves a name again only when a connection closes, so a member that returns under its
+ * name at another address would stay cut off. A keepalive would not be enough: it does not close a connection that was
+ * accepted but never got a response, and older members close connections that send pings.
  *
  * <p>Used by one thread.
  */
@@ -27,7 +27,9 @@ final class SilentPeers {
     private final Consumer<RaftPeerId> reconnect;
     private final Map<RaftPeerId, Silence> silences = new HashMap<>();
 
-    /** A member has shown the same progress since a point in time, during which it was reconnected so many times. */
+    /**
+     * A member's last progress, the time since which it is unchanged, and the number of reconnects during that time.
+     */
     private record Silence(Object progress, long sinceNanos, int reconnects) {}
 
     SilentPeers(Duration timeout, LongSupplier nanoTime, Consumer<RaftPeerId> reconnect) {
@@ -36,7 +38,7 @@ final class SilentPeers {
         this.reconnect = reconnect;
     }
 
-    /** Reports that something is expected of a member; {@code progress} is a value that changes when it arrives. */
+    /** Reports that a response is expected from a member; {@code progress} is a value that changes when it arrives. */
     void expecting(RaftPeerId member, Object progress) {
         long now = nanoTime.getAsLong();
         Silence silence = silences.get(member);
@@ -48,7 +50,7 @@ final class SilentPeers {
         }
     }
 
-    /** Forgets all members except these. */
+    /** Stops tracking all members except these. */
     void retain(Set<RaftPeerId> members) {
         silences.keySet().retainAll(members);
     }

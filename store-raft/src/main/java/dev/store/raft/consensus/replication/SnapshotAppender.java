@@ -21,16 +21,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends snapshots in {@link SnapshotParts}, keeps each until it has arrived, and says how that went: what Ratis logs of it
- * is not shown.
+ * An appender that sends snapshots in chunks ({@link SnapshotParts}), and pins each snapshot until its transfer is
+ * over. It also logs the result, because Ratis' own log messages about it are suppressed.
  */
 class SnapshotAppender extends WakefulAppender {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotAppender.class);
 
-    /** A follower that takes no snapshot is tried several times a second, and told of this often. */
+    /** A failing transfer is retried several times a second, but logged only at this interval. */
     private static final long SAID_AGAIN_NANOS = 10_000_000_000L;
 
-    /** A follower that was silent for longer has gone; the log is not kept for it. */
+    /** A follower that has not responded for this long counts as down, and the log is not retained for it. */
     private static final long GONE_MILLIS = 3_000;
 
     /** A transfer that fails sooner was refused; one that fails later may have timed out. */
@@ -40,15 +40,15 @@ class SnapshotAppender extends WakefulAppender {
 
     private final PersistentState persistent;
     private final PartBuffers buffers = SnapshotParts.buffers();
-    /** Log index of the snapshot that is being sent; -1 for none. */
+    /** The log index of the snapshot that is being sent; -1 for none. */
     private volatile long sending = -1;
 
-    /** Used by the appender's own thread only, like all of the following. */
+    /** This field and the following ones are used only by the appender's own thread. */
     private @Nullable Transfer transfer;
 
     private long saidAt = System.nanoTime() - SAID_AGAIN_NANOS;
 
-    /** One try. */
+    /** One attempt to send a snapshot. */
     private record Transfer(SnapshotPins.Pin pin, SnapshotParts parts, long index, long beganNanos) {}
 
     SnapshotAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
@@ -62,7 +62,7 @@ class SnapshotAppender extends WakefulAppender {
         SnapshotStore store = persistent.snapshots();
         sending = snapshot.getIndex();
         SnapshotPins.Pin pin = store.pins().pin(snapshot.getTermIndex());
-        // A notification says all that a part has to say beside its bytes.
+        // A notification request has all the fields that a chunk request needs, except the data.
         SnapshotParts parts = new SnapshotParts(
                 requestId,
                 snapshot,
@@ -73,7 +73,7 @@ class SnapshotAppender extends WakefulAppender {
         return () -> parts;
     }
 
-    /** Asked for once after each round, in which a transfer began and ended. */
+    /** Ratis calls this once after each iteration of its loop, so any transfer of that iteration is over. */
     @Override
     public long getWaitTimeMs() {
         endTransfer();
@@ -82,7 +82,7 @@ class SnapshotAppender extends WakefulAppender {
 
     @Override
     public void run() throws IOException {
-        // The vote for itself, by which this member may lead, must not be forgotten once anybody follows it.
+        // This leader's vote for itself must be durable before any member follows it.
         Folders.syncOne(
                 getServer().getRaftStorage().getStorageDir().getCurrentDir().toPath());
         try (LogNeeds.Entry needs = persistent.logNeeds().add(this::firstWanted)) {
@@ -120,7 +120,7 @@ class SnapshotAppender extends WakefulAppender {
         return sending >= 0;
     }
 
-    /** What comes after the snapshot that is on its way, or after what the follower has. */
+    /** The first index that the follower needs: after the snapshot in transfer, or after its match index. */
     private long firstWanted() {
         long snapshot = sending;
         if (snapshot >= 0) {
@@ -136,13 +136,13 @@ class SnapshotAppender extends WakefulAppender {
         if (ended == null) {
             return;
         }
-        // Only now, when Ratis has noted what arrived.
+        // Cleared only now, after Ratis has recorded what the follower received.
         sending = -1;
         ended.pin().close();
         ended.parts().close();
         long now = System.nanoTime();
         long millis = (now - ended.beganNanos()) / 1_000_000;
-        // Ratis notes it once every part was answered.
+        // Ratis records the snapshot index once every chunk has a reply.
         if (getFollower().getSnapshotIndex() >= ended.index()) {
             LOG.info(
                     "snapshot at index {} sent to member {}: {} bytes in {} ms",
@@ -159,7 +159,8 @@ class SnapshotAppender extends WakefulAppender {
         if (now - saidAt >= SAID_AGAIN_NANOS) {
             saidAt = now;
             LOG.warn(
-                    "snapshot at index {} did not reach member {}: broken off after {} ms and {} of {} bytes; tried again",
+                    "snapshot at index {} did not reach member {}: interrupted after {} ms and {} of {}"
+                            + " bytes; retrying",
                     ended.index(),
                     getFollowerId(),
                     millis,

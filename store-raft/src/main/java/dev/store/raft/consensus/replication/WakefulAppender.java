@@ -7,16 +7,17 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.util.AwaitForSignal;
 
 /**
- * Is woken when there is something to send, always then, and only then.
+ * An appender that is woken exactly when it has something to send.
  *
- * <p>Ratis 3.3.0 wakes the appenders of all followers with each answer of any of them and with each step of the commit
- * index ({@code LeaderStateImpl.commitIndexChanged}, {@code updateCommit}): half a dozen times for an entry that each sends
- * once. They find nothing and sleep on, but a thread that wakes costs more than most of what is done for an entry. What is
- * to be sent later has a signal of its own, and heartbeats come due while they sleep.
+ * <p>Ratis 3.3.0 wakes the appenders of all followers on each reply from any of them, and on each advance of the commit
+ * index ({@code LeaderStateImpl.commitIndexChanged}, {@code updateCommit}). That is half a dozen wakeups for an entry
+ * that each appender sends once. They find nothing and sleep again, but a wakeup costs more than most of the work for
+ * an entry. Skipping them is safe: a later entry has its own signal, and heartbeats fall due by the timeout.
  *
- * <p>Nor does it sleep while there is no stream to the follower, as after each failure, though nothing is sent then until a
- * heartbeat is due ({@code GrpcLogAppender.getWaitTimeMs}, {@code LogAppenderBase.newAppendEntriesRequest}): it kept a core
- * busy for most of the first second in which a member was away.
+ * <p>Ratis' appender also does not sleep while it has no stream to the follower, as after each failure, although it
+ * sends nothing until a heartbeat is due ({@code GrpcLogAppender.getWaitTimeMs},
+ * {@code LogAppenderBase.newAppendEntriesRequest}). It kept a core busy for most of the first second after a member
+ * went down.
  */
 class WakefulAppender extends GrpcLogAppender {
     private final AppenderSignal signal;

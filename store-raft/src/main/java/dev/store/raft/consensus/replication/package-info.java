@@ -1,4 +1,6 @@
-/** Replication of the log to followers, by Apache Ratis. */
+/**
+ * Log replication to followers: the Ratis server, its settings, and log appenders that work around defects of Ratis.
+ */
 @NullMarked
 package dev.store.raft.consensus.replication;
 

@@ -10,22 +10,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The snapshots that other members are sending to this one. Ratis 3.3.0 gives each transfer a folder of its own, and forgets
- * it when the transfer breaks off: a follower on a bad line would fill its disk with parts of the state.
+ * Deletes the leftovers of interrupted incoming snapshot transfers. Ratis 3.3.0 creates a directory for each transfer,
+ * and abandons it when the transfer fails. A follower on an unreliable network would fill its disk with partial
+ * snapshots.
  */
 public final class ArrivingSnapshots {
-    /** Longer than Ratis waits for a part. */
+    /** How long a directory may stay unchanged. It is longer than Ratis' timeout for a chunk. */
     static final long PATIENCE_NANOS = 60_000_000_000L;
 
     private static final Logger LOG = LoggerFactory.getLogger(ArrivingSnapshots.class);
-    /** As in SnapshotManager of Ratis. */
+    /** The directory prefix that Ratis' SnapshotManager uses. */
     private static final String PREFIX = "snapshot-";
 
     private final Path folder;
     private final LongSupplier nanos;
     private Map<Path, Seen> seen = Map.of();
 
-    /** How much had arrived, and when that was first seen. */
+    /** The size of a directory, and when that size was first seen. */
     private record Seen(long bytes, long atNanos) {}
 
     public ArrivingSnapshots(Path dataFolder, LongSupplier nanos) {
@@ -33,7 +34,10 @@ public final class ArrivingSnapshots {
         this.nanos = nanos;
     }
 
-    /** Deletes what grows no more: at once if another one does, since only one can be arriving. Called now and then. */
+    /**
+     * Deletes directories that have stopped growing. It does so at once if another one is growing, because only one
+     * transfer can be active. Called periodically.
+     */
     public void look() {
         long now = nanos.getAsLong();
         Map<Path, Seen> found = new HashMap<>();
@@ -57,13 +61,13 @@ public final class ArrivingSnapshots {
                     Folders.delete(entry.getKey());
                     found.remove(entry.getKey());
                     LOG.info(
-                            "snapshot from another member broke off after {} bytes: {} deleted",
+                            "snapshot transfer from another member was interrupted after {} bytes: deleted {}",
                             entry.getValue().bytes(),
                             entry.getKey());
                 }
             }
         } catch (IOException e) {
-            // Ratis moves a folder away when it is complete.
+            // Ratis moves a directory away when its transfer is complete.
             LOG.debug("{}: {}", folder, e.toString());
         }
         seen = found;

@@ -10,11 +10,11 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Locale;
 
-/** Checks files that Ratis received against the digests that it wrote beside them. */
+/** Verifies the files of a snapshot that Ratis received against the MD5 files that it wrote next to them. */
 final class InstalledFiles {
     private InstalledFiles() {}
 
-    /** Whether every file of the folder has a digest beside it and matches it. */
+    /** Whether every file in the directory has a digest file and matches it. */
     static boolean intact(Path folder) throws IOException {
         int checked = 0;
         for (Path file : Folders.files(folder)) {

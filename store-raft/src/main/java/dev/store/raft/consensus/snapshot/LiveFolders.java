@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The folders in which the keyspace in use lives: {@code <data>/db/live-<n>}, apart from the snapshots. Each snapshot
- * that is put in use gets a new one.
+ * Manages the RocksDB directories of the live keyspace, {@code <data>/db/live-<n>}, which are separate from the
+ * snapshots. Each installed snapshot gets a new directory.
  */
 public final class LiveFolders {
     private static final Logger LOG = LoggerFactory.getLogger(LiveFolders.class);
@@ -29,21 +29,21 @@ public final class LiveFolders {
         this.opener = opener;
     }
 
-    /** An open keyspace and where it lives. */
+    /** An open keyspace and its directory. */
     public record Live(Path folder, Keyspace keyspace) {
-        /** Deletes the folder of a keyspace that was closed; what cannot be deleted now is at the next start. */
+        /** Deletes the directory of a closed keyspace. If that fails, the next start deletes it. */
         public void discard() {
             try {
                 Folders.delete(folder);
             } catch (IOException e) {
-                LOG.warn("folder {} of the replaced state: could not be deleted: {}", folder, e.toString());
+                LOG.warn("cannot delete the directory {} of the replaced state: {}", folder, e.toString());
             }
         }
     }
 
     /**
-     * Opens the keyspace in use. Where it is missing, broken or behind the newest snapshot, a fresh one is made from the
-     * snapshot; the log brings either to the present.
+     * Opens the live keyspace. If it is missing, corrupt or older than the latest snapshot, it is rebuilt from that
+     * snapshot. In either case, replaying the log brings it up to date.
      */
     public Live open(SnapshotStore.@Nullable Snapshot snapshot) throws IOException {
         Files.createDirectories(folder);
@@ -67,7 +67,7 @@ public final class LiveFolders {
         try {
             live = openAt(newest);
         } catch (RuntimeException e) {
-            LOG.warn("state in {}: cannot be opened, rebuilding it from snapshot {}", newest, snapshot.folder(), e);
+            LOG.warn("cannot open the state in {}; rebuilding it from snapshot {}", newest, snapshot.folder(), e);
             return openFrom(snapshot);
         }
         if (live.keyspace().applied().index() >= snapshot.position().getIndex()) {
@@ -78,7 +78,7 @@ public final class LiveFolders {
         return openFrom(snapshot);
     }
 
-    /** Opens a fresh keyspace made from a snapshot. */
+    /** Creates and opens a new keyspace from a snapshot. */
     public Live openFrom(SnapshotStore.Snapshot snapshot) throws IOException {
         long last = Folders.list(folder).stream()
                 .mapToLong(LiveFolders::number)

@@ -5,9 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The few buffers in which the parts of snapshots lie while they are sent to one follower, used in turn.
+ * A small ring of buffers for the snapshot chunks that are in flight to one follower.
  *
- * <p>Weak, so that they live for as long as a request refers to them, and a leader that sends no snapshot holds none.
+ * <p>The references are weak. A buffer lives only while a request refers to it, so a leader that sends no snapshot
+ * holds none.
  */
 public final class PartBuffers {
     private final int bytes;
@@ -15,8 +16,8 @@ public final class PartBuffers {
     private int next;
 
     /**
-     * @param count after how many parts a buffer is used again
-     * @param bytes length of each
+     * @param count the number of chunks after which a buffer is reused
+     * @param bytes the size of each buffer
      */
     PartBuffers(int count, int bytes) {
         this.bytes = bytes;
@@ -25,7 +26,7 @@ public final class PartBuffers {
         }
     }
 
-    /** The buffer whose turn it is; what was in it is lost. */
+    /** Returns the next buffer, whose previous content will be overwritten. */
     byte[] next() {
         int turn = next;
         next = (turn + 1) % buffers.size();

@@ -16,18 +16,18 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * The beginning of a cluster that was restored from a backup. Clients, watchers and resources that are guarded by
- * fencing tokens may have lived through the restore and know revisions that the backup does not hold. So before
- * anything is changed or proved to be newest, the first leader raises the revision above all that can have been given.
+ * Starts a new incarnation of a cluster that was restored from a backup. Clients, watchers and resources that check
+ * fencing tokens may have survived the restore, and know revisions that are not in the backup. So before any write or
+ * linearizable read, the first leader raises the revision above all revisions that can have been issued.
  *
- * <p>Each initial member bears a mark, since any of them may be elected; the leap itself is an entry of the log, so
- * that all come to the same revision whatever their clocks say.
+ * <p>Each founding member has a marker file, because any of them may be elected. The jump itself is a log entry, so all
+ * members reach the same revision regardless of their clocks.
  */
 public final class RestoredCluster {
-    /** In the data folder of a member that was made from a backup; stays there. */
+    /** The marker file in the data directory of a restored member. It is never deleted. */
     static final String MARK = "RESTORED";
 
-    /** More revisions than are given between a backup and its restore, should the clock be wrong. */
+    /** The jump to use if the clock is wrong: more revisions than can be issued between a backup and its restore. */
     private static final long LEAP = 1_000_000_000;
 
     private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
@@ -39,7 +39,7 @@ public final class RestoredCluster {
     private volatile boolean begun;
 
     /**
-     * @param clusterOfState id of the restored cluster that this member's state belongs to
+     * @param clusterOfState supplies the id of the restored cluster that this member's state belongs to
      */
     public RestoredCluster(ReplicaOptions options, Clock clock, Supplier<String> clusterOfState) {
         this.clusterId = options.groupId().toString();
@@ -48,13 +48,16 @@ public final class RestoredCluster {
         this.begun = !Files.exists(options.dataFolder().resolve(MARK));
     }
 
-    /** Marks the data folder of an initial member. */
+    /** Writes the marker file into the data directory of a founding member. */
     static void mark(Path dataFolder) throws IOException {
         String text = "made from a backup; the first leader raises the revision\n";
         Folders.writeAtomically(dataFolder.resolve(MARK), text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Whether the state of this member shows the beginning; true in a cluster that was not restored. */
+    /**
+     * Whether this member has applied the entry that starts the new incarnation. Always true in a cluster that was not
+     * restored.
+     */
     public boolean hasBegun() {
         if (!begun) {
             begun = clusterOfState.get().equals(clusterId);
@@ -63,9 +66,9 @@ public final class RestoredCluster {
     }
 
     /**
-     * Those leases that are not from before the restore. The others cannot be kept alive any more, and so end with
-     * their time to live: their owners may believe to hold locks, or to have put keys, that the backup does not know,
-     * and are told by the end of the lease.
+     * Filters out the leases from before the restore. They can no longer be renewed, and so expire after their TTL.
+     * Their owners may believe that they hold locks, or have written keys, that are not in the backup. The expiry tells
+     * them otherwise.
      */
     public List<Long> renewable(Keyspace state, List<Long> leaseIds) {
         ClusterIncarnation incarnation = state.incarnation();
@@ -79,10 +82,12 @@ public final class RestoredCluster {
                 .toList();
     }
 
-    /** Has an entry begin the cluster, unless one that did is applied; a second one does nothing. */
+    /**
+     * Makes an entry start the new incarnation, unless such an entry was already applied. A duplicate has no effect.
+     */
     public void begin(LogBatch.Builder entry) {
         if (!hasBegun()) {
-            // Not whole seconds: a small backup can be restored twice within one.
+            // Milliseconds, because a small backup can be restored twice within one second.
             long millis = clock.millis() - EPOCH.toEpochMilli();
             entry.setIncarnation(Incarnation.newBuilder()
                     .setClusterId(clusterId)

@@ -7,12 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/** Which files of a snapshot's folder are state, and which only say something about it. */
+/** Tells the state files in a snapshot directory from its metadata files, and copies the former. */
 final class SnapshotFiles {
-    /** Written last: the snapshot is whole and on disk. */
+    /** The marker file that is written last, when the snapshot is complete and on disk. */
     static final String COMPLETE = "COMPLETE";
 
-    /** End of the names of the files in which Ratis keeps a digest of what it received. */
+    /** The suffix of the files in which Ratis stores the digest of a received file. */
     static final String SIDECAR = ".md5";
 
     private SnapshotFiles() {}
@@ -24,8 +24,8 @@ final class SnapshotFiles {
     }
 
     /**
-     * Makes a folder with the state of a snapshot. Table files are linked, since they never change; everything else is
-     * copied, so that neither side writes into what the other one reads.
+     * Copies the state files of a snapshot into a directory. SST files are hard-linked, because they are immutable. All
+     * other files are copied, so that neither side modifies a file that the other reads.
      */
     static void copyState(Path from, Path to) throws IOException {
         for (Path file : Folders.files(from)) {

@@ -13,17 +13,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a snapshot file says about itself, in lines of text, the last one a digest of all before.
+ * The manifest of a snapshot file. It is stored as lines of text, and the last line is a digest of the others.
  *
- * @param format format of the file
- * @param groupId Raft group that it was taken from
- * @param term term of the last entry in it
- * @param index log index of the last entry in it
- * @param revision revision of the state
- * @param files what it holds
+ * @param format the format version of the file
+ * @param groupId the Raft group that the snapshot was taken from
+ * @param term the term of the last entry that it includes
+ * @param index the index of that entry
+ * @param revision the revision of the state
+ * @param files the state files that it contains
  */
 record SnapshotManifest(int format, String groupId, long term, long index, long revision, List<Content> files) {
-    /** Format that this version writes; a newer one is refused. */
+    /** The format that this version writes. A newer format is refused. */
     static final int FORMAT = 1;
 
     SnapshotManifest {
@@ -109,7 +109,7 @@ record SnapshotManifest(int format, String groupId, long term, long index, long 
         return HexFormat.of().formatHex(digest);
     }
 
-    /** Digest of a stream, read to its end. */
+    /** Reads a stream to its end, and returns its SHA-256 in hex. */
     static String sha256(InputStream in) throws IOException {
         MessageDigest digest = sha256();
         byte[] buffer = new byte[1 << 16];

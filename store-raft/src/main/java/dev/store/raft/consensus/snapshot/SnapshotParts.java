@@ -22,18 +22,18 @@ import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests that carry a snapshot to a follower, each with a part of a file; as {@code InstallSnapshotRequests} of Ratis
- * makes them, but with parts that share {@link PartBuffers}.
+ * Iterates over the InstallSnapshot requests for a follower, each with one chunk of a file. It is like Ratis'
+ * {@code InstallSnapshotRequests}, but the chunks reuse {@link PartBuffers}.
  *
- * <p>Ratis 3.3.0 holds each request for 16 s after it was sent, answered or not ({@code StreamObserverWithTimeout.onNext}
- * schedules a task that refers to it and is never canceled). With bytes of their own the parts filled the heap of a leader
- * as fast as the network took them. A buffer can be used again once its part was answered: the next request is asked for
- * only when no more than {@link #UNANSWERED} are on their way. Should one go out late all the same, on a stream that was
- * given up, the digest of its file does not match.
+ * <p>Ratis 3.3.0 retains each request for 16 s after sending it, even after its reply
+ * ({@code StreamObserverWithTimeout.onNext} schedules a task that refers to it and is never canceled). With one buffer
+ * per chunk, the leader's heap filled as fast as the network sent them. A buffer can be reused once its chunk has a
+ * reply, and Ratis asks for the next request only when at most {@link #UNANSWERED} are in flight. If a chunk is
+ * nevertheless sent late, on an abandoned stream, the digest of its file does not match.
  */
 public final class SnapshotParts implements Iterator<InstallSnapshotRequestProto>, AutoCloseable {
     static final int PART_BYTES = 1 << 20;
-    /** How many parts may be without an answer. */
+    /** The maximum number of chunks in flight. */
     public static final int UNANSWERED = 8;
 
     private final String requestId;
@@ -47,7 +47,7 @@ public final class SnapshotParts implements Iterator<InstallSnapshotRequestProto
     private int request;
     private long sentBytes;
 
-    /** The file that is being read, and how far. */
+    /** The file that is being read, and the position in it. */
     private int file;
 
     private int partOfFile;
@@ -56,8 +56,8 @@ public final class SnapshotParts implements Iterator<InstallSnapshotRequestProto
     private MessageDigest digest = MD5FileUtil.newMD5();
 
     /**
-     * @param folder the one that the receiver replaces; it holds that of the snapshot
-     * @param header makes a request that says everything but the part
+     * @param folder the directory that the receiver replaces, which is the parent of the snapshot's directory
+     * @param header creates a request with all fields except the chunk
      */
     public SnapshotParts(
             String requestId,
@@ -126,7 +126,7 @@ public final class SnapshotParts implements Iterator<InstallSnapshotRequestProto
         digest.update(buffer, 0, length);
         boolean last = offset + length == info.getFileSize();
         FileChunkProto part = FileChunkProto.newBuilder()
-                // The receiver knows the folder of snapshots by this name, whatever it is called here.
+                // The receiver expects the snapshot directory under this name, whatever it is called here.
                 .setFilename(Path.of("sm").resolve(folder.relativize(path)).toString())
                 .setOffset(offset)
                 .setChunkIndex(partOfFile)
@@ -155,7 +155,7 @@ public final class SnapshotParts implements Iterator<InstallSnapshotRequestProto
             try {
                 open.close();
             } catch (IOException e) {
-                // It was only read.
+                // The file was only read, so no data is lost.
                 return;
             }
         }

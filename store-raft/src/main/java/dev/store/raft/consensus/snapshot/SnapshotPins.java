@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.ratis.server.protocol.TermIndex;
 
-/** The snapshots that are being sent: they are not deleted meanwhile, however many newer ones there are. */
+/** Pins the snapshots that are being sent, so that they are not deleted however many newer ones exist. */
 public final class SnapshotPins {
     private final List<TermIndex> pinned = new CopyOnWriteArrayList<>();
 
-    /** Keeps one snapshot until it is closed. */
+    /** Retains one snapshot until it is closed. */
     public interface Pin extends AutoCloseable {
         @Override
         void close();
@@ -16,7 +16,7 @@ public final class SnapshotPins {
 
     public Pin pin(TermIndex snapshot) {
         pinned.add(snapshot);
-        // Two followers may be sent the same: one of the two entries goes.
+        // Two followers may receive the same snapshot, so this removes only one occurrence.
         return () -> pinned.remove(snapshot);
     }
 

@@ -17,14 +17,15 @@ import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 
 /**
- * Makes a data folder for a member of a new cluster from a snapshot file. Every initial member of the new cluster is made
- * from the same file.
+ * Creates the data directory for a member of a new cluster from a snapshot file. All founding members of the new
+ * cluster are restored from the same file.
  *
- * <p>The state becomes a Ratis snapshot at its old index but in the first term: at its old term it would look newer than
- * entries of the new cluster. (Term 0 would do as well, were it not for Ratis, which takes a member whose last term is 0
- * for an emptied one and does not count its vote.) Members that join later get it like any snapshot.
+ * <p>The state becomes a Ratis snapshot at its old index, but in term 1. With its old term it would look newer than the
+ * entries of the new cluster. (Term 0 does not work, because Ratis treats a member whose last term is 0 as wiped and
+ * does not count its vote.) Members that join later receive it like any other snapshot.
  *
- * <p>The state is that of the file, with its revision; what the first leader makes of that: {@link RestoredCluster}.
+ * <p>The state keeps the revision that it has in the file. The first leader then raises it, see
+ * {@link RestoredCluster}.
  */
 public final class SnapshotRestore {
     private static final int FIRST_TERM = 1;
@@ -32,31 +33,31 @@ public final class SnapshotRestore {
     private SnapshotRestore() {}
 
     /**
-     * What was restored.
+     * The result of a restore.
      *
-     * @param index log index at which the new cluster goes on
-     * @param revision revision of the state
-     * @param fromGroup group that the snapshot was taken from
+     * @param index the log index from which the new cluster continues
+     * @param revision the revision of the state
+     * @param fromGroup the Raft group that the snapshot was taken from
      */
     public record Restored(long index, long revision, String fromGroup) {}
 
     /**
-     * Restores.
+     * Restores a snapshot file into a data directory.
      *
-     * @param file a file that {@code Replica.writeSnapshot} made
-     * @param member name of the member whose folder it becomes
-     * @param groupId id of the new cluster; must not be the one of the old cluster
-     * @param dataFolder must be empty or not exist
-     * @throws ReplicaException if the file is damaged or the folder cannot be used; nothing usable is then left behind
+     * @param file a file that {@code Replica.writeSnapshot} wrote
+     * @param member the name of the member that will own the directory
+     * @param groupId the id of the new cluster; must differ from that of the old cluster
+     * @param dataFolder must be empty or missing
+     * @throws ReplicaException if the file is damaged or the directory cannot be used; no usable data is left behind
      */
     public static Restored restore(Path file, String member, UUID groupId, Path dataFolder, Clock clock) {
         Path folder = dataFolder.toAbsolutePath().normalize();
         try {
             List<Path> found = PrivateDirectory.contents(folder);
             if (!found.isEmpty()) {
-                throw new ReplicaException("data folder " + folder + ": not empty, it contains "
+                throw new ReplicaException("data directory " + folder + ": not empty, it contains "
                         + found.get(0).getFileName() + (found.size() > 1 ? " and " + (found.size() - 1) + " more" : "")
-                        + " (expected: an empty or new folder)");
+                        + " (expected: an empty or new directory)");
             }
             PrivateDirectory.prepare(folder);
             try (ZipFile zip = new ZipFile(file.toFile())) {
@@ -67,7 +68,7 @@ public final class SnapshotRestore {
             }
         } catch (ZipException e) {
             throw new ReplicaException(
-                    "snapshot " + file + ": not a snapshot file, or cut short: " + e.getMessage(), e);
+                    "snapshot " + file + ": not a snapshot file, or truncated: " + e.getMessage(), e);
         } catch (IOException e) {
             throw new ReplicaException("snapshot " + file + ": cannot be restored to " + folder + ": " + e, e);
         }
@@ -88,8 +89,8 @@ public final class SnapshotRestore {
             throws IOException {
         SnapshotManifest manifest = SnapshotManifest.decode(read(zip, SnapshotWriter.MANIFEST));
         if (manifest.groupId().equals(groupId.toString())) {
-            throw new ReplicaException("cluster id: " + groupId + " is that of the cluster the snapshot was taken from"
-                    + " (expected: a new one, so that members of both never mix)");
+            throw new ReplicaException("cluster id: " + groupId + " belongs to the cluster that the snapshot was taken from (expected: a new id, so that"
+                    + " members of the two clusters never mix)");
         }
         Path snapshot = folder.resolve("snapshots").resolve(FIRST_TERM + "_" + manifest.index());
         for (SnapshotManifest.Content content : manifest.files()) {

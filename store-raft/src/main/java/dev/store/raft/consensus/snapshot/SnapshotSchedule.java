@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has snapshots taken when enough was written to the log, or enough time has passed, since the last one. Ratis counts
- * entries only, which says nothing about bytes.
+ * Triggers a snapshot when enough bytes were written to the log, or enough time has passed, since the last one. Ratis'
+ * own trigger counts only entries, which says nothing about their size.
  */
 public final class SnapshotSchedule {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSchedule.class);
@@ -24,15 +24,15 @@ public final class SnapshotSchedule {
     private long indexAtLast = -1;
     private boolean underWay;
 
-    /** How far the member has applied the log, and its state. */
+    /** The member's apply progress, and access to its state. */
     public interface Progress {
-        /** Bytes of entries applied since the start. */
+        /** The bytes of entries applied since startup. */
         long bytesApplied();
 
-        /** Index of the last entry that was applied. */
+        /** The index of the last applied entry. */
         long appliedIndex();
 
-        /** Writes the state to disk. */
+        /** Flushes the state to disk. */
         void flush();
     }
 
@@ -45,12 +45,12 @@ public final class SnapshotSchedule {
         this.after = options.snapshotAfter();
     }
 
-    /** Looks once; called by one thread, which may wait for the disk. */
+    /** Takes a snapshot if one is due. Called by one thread, which may block on disk I/O. */
     public void look() {
         SnapshotStore.Snapshot newest = snapshots.latest();
         long snapshotIndex = newest == null ? -1 : newest.position().getIndex();
         if (snapshotIndex != indexAtLast) {
-            // Also one that was installed, or that Ratis took by itself.
+            // This includes a snapshot that was installed, or that Ratis took by itself.
             indexAtLast = snapshotIndex;
             bytesAtLast = progress.bytesApplied();
             lastNanos = System.nanoTime();
@@ -74,7 +74,7 @@ public final class SnapshotSchedule {
     }
 
     private void take() {
-        // What is flushed here need not be flushed while applying stands still.
+        // Flush in advance, so that the snapshot blocks the apply thread for less time.
         progress.flush();
         setUnderWay(true);
         try {
@@ -82,13 +82,13 @@ public final class SnapshotSchedule {
                 setUnderWay(false);
                 if (failure != null || !reply.isSuccess()) {
                     LOG.warn(
-                            "snapshot: not taken: {}",
+                            "cannot take a snapshot: {}",
                             ReplicaException.describe(failure != null ? failure : reply.getException()));
                 }
             });
         } catch (IOException e) {
             setUnderWay(false);
-            LOG.warn("snapshot: not taken: {}", ReplicaException.describe(e));
+            LOG.warn("cannot take a snapshot: {}", ReplicaException.describe(e));
         }
     }
 }

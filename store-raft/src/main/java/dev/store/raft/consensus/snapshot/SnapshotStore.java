@@ -24,21 +24,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The snapshots of a member: {@code <data>/snapshots/<term>_<index>/}, each a checkpoint of the keyspace that nobody ever
- * opens for writing, because Ratis may be sending its files.
+ * Stores a member's snapshots in {@code <data>/snapshots/<term>_<index>/}. Each is a RocksDB checkpoint of the
+ * keyspace. It is never opened for writing, because Ratis may be sending its files.
  *
- * <p>Installing a snapshot, Ratis replaces the whole folder {@code snapshots}, so nothing else lives in it. A snapshot
- * counts once it holds a file {@value SnapshotFiles#COMPLETE}, written after all others are on disk; one that Ratis installed gets it
- * in {@link #adoptInstalled()}. From {@link #handOver()} until then the folder is left to Ratis, whose thread that installs
- * is another one than that which takes snapshots.
+ * <p>When Ratis installs a snapshot, it replaces the whole {@code snapshots} directory, so nothing else is stored
+ * there. A snapshot is valid once it has a file {@value SnapshotFiles#COMPLETE}, which is written after all other files
+ * are on disk. An installed snapshot gets that file in {@link #adoptInstalled()}. From {@link #handOver()} until then,
+ * only Ratis may change the directory, because it installs snapshots and takes them on different threads.
  */
 public final class SnapshotStore implements StateMachineStorage {
-    /** Newest snapshots kept, beside those that are being sent; more than one, because an older one may just have been chosen. */
+    /**
+     * The number of snapshots kept, besides those being sent. It exceeds one because an older one may just have been
+     * chosen for sending.
+     */
     public static final int KEPT = 2;
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);
     private static final Pattern NAME = Pattern.compile("(\\d+)_(\\d+)");
-    /** Only the keyspace can tell the revision of a snapshot that was installed. */
+    /** The revision of an installed snapshot is unknown until a keyspace is opened from it. */
     private static final long UNKNOWN_REVISION = -1;
 
     private final Path folder;
@@ -59,10 +62,10 @@ public final class SnapshotStore implements StateMachineStorage {
     public record Snapshot(
             Path folder, TermIndex position, long revision, SnapshotInfo info, long bytes, long takenAtMs) {}
 
-    /** Makes the folders, throws away what was left half done, and finds the newest snapshot. */
+    /** Creates the directories, deletes incomplete work, and finds the latest snapshot. */
     public void open() throws IOException {
         for (Path entry : Folders.list(parent(folder))) {
-            // Left by Ratis when the process died while it replaced the folder.
+            // Left by Ratis if the process died while it replaced the directory.
             if (entry.getFileName().toString().startsWith(folder.getFileName() + ".tmp")) {
                 Folders.delete(entry);
             }
@@ -76,13 +79,14 @@ public final class SnapshotStore implements StateMachineStorage {
     private static Path parent(Path path) {
         Path parent = path.getParent();
         if (parent == null) {
-            throw new IllegalArgumentException("data folder: " + path + " (expected: not the root)");
+            throw new IllegalArgumentException("data directory: " + path + " (expected: not the root)");
         }
         return parent;
     }
 
     /**
-     * Makes what Ratis installed durable (it never forces these files to disk) and known; throws away what is not whole.
+     * Syncs and registers the snapshots that Ratis installed, because Ratis never syncs these files. Deletes incomplete
+     * ones.
      */
     public void adoptInstalled() throws IOException {
         synchronized (changing) {
@@ -94,7 +98,7 @@ public final class SnapshotStore implements StateMachineStorage {
             }
             if (!Files.exists(entry.resolve(SnapshotFiles.COMPLETE))) {
                 if (!InstalledFiles.intact(entry)) {
-                    LOG.warn("snapshot {}: not whole, deleted", entry);
+                    LOG.warn("snapshot {}: incomplete, deleted", entry);
                     Folders.delete(entry);
                     continue;
                 }
@@ -104,7 +108,9 @@ public final class SnapshotStore implements StateMachineStorage {
         refresh();
     }
 
-    /** Where a new checkpoint is to be made: a path that does not exist yet, on the same file system. */
+    /**
+     * Returns the path for a new checkpoint. It does not exist yet, and is on the same file system as the snapshots.
+     */
     public Path newCheckpointFolder(TermIndex position) throws IOException {
         Path target = work.resolve("checkpoint-" + position.getTerm() + "_" + position.getIndex());
         Folders.delete(target);
@@ -112,9 +118,9 @@ public final class SnapshotStore implements StateMachineStorage {
     }
 
     /**
-     * Makes a finished checkpoint the newest snapshot.
+     * Makes a finished checkpoint the latest snapshot.
      *
-     * @return false if the folder was handed over, which is to bring a newer one: the checkpoint is deleted
+     * @return false if Ratis is installing a newer snapshot; the checkpoint is then deleted
      */
     public boolean publish(Path checkpoint, TermIndex position, long revision) throws IOException {
         complete(checkpoint, revision);
@@ -132,14 +138,14 @@ public final class SnapshotStore implements StateMachineStorage {
         }
     }
 
-    /** Leaves the folder to Ratis, which is about to replace it; waits for the end of what is being done in it. */
+    /** Hands the directory over to Ratis, which is about to replace it. Waits for any change in progress. */
     public void handOver() {
         synchronized (changing) {
             handedOver = true;
         }
     }
 
-    /** Notes the revision of the newest snapshot, which the keyspace made from it knows. */
+    /** Records the revision of the latest snapshot, as read from the keyspace that was opened from it. */
     public void noteRevision(long revision) throws IOException {
         Snapshot newest = latest;
         if (newest != null && newest.revision() == UNKNOWN_REVISION) {
@@ -148,13 +154,13 @@ public final class SnapshotStore implements StateMachineStorage {
         }
     }
 
-    /** The newest snapshot. Asked for each append request: a field. */
+    /** The latest snapshot. It is cached in a field, because Ratis asks for it for each append request. */
     @Nullable
     public Snapshot latest() {
         return latest;
     }
 
-    /** The snapshots that must not be deleted now. */
+    /** The snapshots that must not be deleted at the moment. */
     public SnapshotPins pins() {
         return pins;
     }
@@ -170,7 +176,7 @@ public final class SnapshotStore implements StateMachineStorage {
         latest = all.isEmpty() ? null : all.get(0);
     }
 
-    /** Complete snapshots, the newest first. */
+    /** The complete snapshots, latest first. */
     private List<Snapshot> all() throws IOException {
         List<Snapshot> all = new ArrayList<>();
         for (Path entry : Folders.list(folder)) {

@@ -25,8 +25,8 @@ import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the state into one file: a zip of a manifest and the files of a snapshot. The snapshot is taken on the apply
- * thread like any other; reading and packing it holds nothing up.
+ * Writes a backup: one zip file with a manifest and the files of a snapshot. The snapshot is taken on the apply thread
+ * like any other, but reading and packing it does not block that thread.
  */
 public final class SnapshotWriter {
     static final String MANIFEST = "MANIFEST";
@@ -41,9 +41,9 @@ public final class SnapshotWriter {
     private final AtomicLong exports = new AtomicLong();
 
     /**
-     * A writer of the state of one member.
+     * Creates a writer for one member.
      *
-     * @param applied index of the last entry that the member has applied
+     * @param applied supplies the member's applied index
      */
     public SnapshotWriter(
             ReplicaOptions options,
@@ -58,7 +58,7 @@ public final class SnapshotWriter {
         this.background = background;
     }
 
-    /** Writes all that is applied by now. */
+    /** Writes a snapshot that includes every entry applied so far. */
     public CompletableFuture<SnapshotFile> write(Path file) {
         return write(file, applied.getAsLong(), 1);
     }
@@ -74,7 +74,8 @@ public final class SnapshotWriter {
                                 SnapshotStore.Snapshot newest = snapshots.latest();
                                 boolean older =
                                         newest != null && newest.position().getIndex() < atLeast;
-                                // It was asked for by somebody else, before the last entries were applied.
+                                // An older snapshot comes from another request, made before the last entries were
+                                // applied.
                                 return older && requests < MOST_REQUESTS
                                         ? write(file, atLeast, requests + 1)
                                         : CompletableFuture.completedFuture(pack(file));
@@ -94,7 +95,7 @@ public final class SnapshotWriter {
         }
         Path linked = options.dataFolder().resolve("snapshots-tmp").resolve("export-" + exports.incrementAndGet());
         try (SnapshotPins.Pin pin = snapshots.pins().pin(snapshot.position())) {
-            // Links of our own: the snapshot itself may be replaced by a newer one meanwhile.
+            // Use private hard links, because a newer snapshot may replace this one meanwhile.
             Folders.delete(linked);
             Files.createDirectories(linked);
             SnapshotFiles.copyState(snapshot.folder(), linked);
@@ -129,7 +130,7 @@ public final class SnapshotWriter {
     private static void zip(Path file, SnapshotManifest manifest, Path state) throws IOException {
         try (OutputStream out = Files.newOutputStream(file);
                 ZipOutputStream zip = new ZipOutputStream(out)) {
-            // The tables are compressed already.
+            // The SST files are already compressed.
             zip.setLevel(Deflater.BEST_SPEED);
             zip.putNextEntry(new ZipEntry(MANIFEST));
             zip.write(manifest.encode());
@@ -147,12 +148,12 @@ public final class SnapshotWriter {
         try {
             Folders.delete(folder);
         } catch (IOException e) {
-            // Thrown away at the next start.
+            // The next start deletes it.
             return;
         }
     }
 
     private static StoreException failed(String why, @Nullable Throwable cause) {
-        return new StoreException(ErrorCode.INTERNAL, "snapshot: not written: " + why, Map.of(), cause);
+        return new StoreException(ErrorCode.INTERNAL, "snapshot not written: " + why, Map.of(), cause);
     }
 }

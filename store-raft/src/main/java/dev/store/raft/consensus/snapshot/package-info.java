@@ -1,4 +1,4 @@
-/** Snapshots: taken, kept, sent in parts, written to one file, and made into a cluster again. */
+/** Snapshots: scheduling, storage, transfer to followers, export to a backup file, and restore into a new cluster. */
 @NullMarked
 package dev.store.raft.consensus.snapshot;
 

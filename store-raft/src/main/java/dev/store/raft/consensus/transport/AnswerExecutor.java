@@ -5,17 +5,20 @@ import java.util.concurrent.ExecutorService;
 import org.apache.ratis.thirdparty.io.netty.util.concurrent.FastThreadLocalThread;
 
 /**
- * Runs what is to be done with an answer of a peer on the thread of the connection that has read it: little is done with
- * each, and to wake another thread for it costs more.
+ * Runs the callback for a peer's response on the event loop that read it. Each callback does little, and waking another
+ * thread would cost more.
  *
- * <p>What comes from any other thread is done elsewhere. An appender of Ratis 3.3.0 does not expect to be told within its own
- * call that this has failed, as it is where a peer is known to be gone ({@code GrpcLogAppender.resetClient} does not find
- * the stream that is only being made): it would wait for that stream for ever.
+ * <p>A callback that is submitted from any other thread runs in a pool. An appender of Ratis 3.3.0 does not expect a
+ * failure callback from within its own call, which happens when a peer is known to be down
+ * ({@code GrpcLogAppender.resetClient} does not find the stream that is still being created). It would wait for that
+ * stream forever.
  */
 final class AnswerExecutor implements Executor {
     private final ExecutorService others;
 
-    /** @param others does what must not be done at once */
+    /**
+     * @param others runs the callbacks that must not run inline
+     */
     AnswerExecutor(ExecutorService others) {
         this.others = others;
     }

@@ -15,26 +15,28 @@ import org.apache.ratis.thirdparty.com.google.common.util.concurrent.MoreExecuto
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds back a follower's acknowledgement of log entries until they are synced to its disk. The leader commits an entry once a
- * majority has acknowledged it, so an early acknowledgement can lose a committed write. Ratis 3.3.0 acknowledges early in
- * three cases:
+ * Holds back a follower's acknowledgement of log entries until they are synced to its disk. The leader commits an entry
+ * once a majority has acknowledged it, so an early acknowledgement can lose a committed write. Ratis 3.3.0 acknowledges
+ * early in three cases:
  *
  * <ol>
- *   <li>It skips entries that are in its cache, synced or not ({@code SegmentedRaftLog.appendImpl}). An entry that the leader
- *       sends again on a new stream is therefore acknowledged at once.
- *   <li>After a truncation it takes a write for synced if its index is below that of the last sync before the truncation
- *       ({@code SegmentedRaftLogWorker.WriteLogTasks}).
- *   <li>It appends after it has released the server's lock, and does not check the term again ({@code
- *       RaftServerImpl.appendEntriesAsync}). The member may have voted in between, for a candidate that lacks the entry.
+ *   <li>It skips entries that are in its cache, synced or not ({@code SegmentedRaftLog.appendImpl}). An entry that the
+ *       leader sends again on a new stream is therefore acknowledged at once.
+ *   <li>After a truncation it treats a write as synced if its index is below that of the last sync before the
+ *       truncation ({@code SegmentedRaftLogWorker.WriteLogTasks}).
+ *   <li>It appends after it has released the server's lock, and does not check the term again
+ *       ({@code RaftServerImpl.appendEntriesAsync}). The member may have voted in between, for a candidate that lacks
+ *       the entry.
  * </ol>
  *
- * <p>An acknowledgement leaves when the log's flush index has reached its entries, and only if the term is unchanged. The flush
- * index alone is not enough: while a truncation waits in the log writer's queue, it still describes the entries that are being
- * replaced. The writer works in order, so the acknowledgement also waits until Ratis has completed the last request that had
- * changed the log at that point, or a later one.
+ * <p>An acknowledgement is sent when the log's flush index has reached its entries, and only if the term is unchanged.
+ * The flush index alone is not enough: while a truncation waits in the log writer's queue, it still describes the
+ * entries that are being replaced. The writer works in order, so the acknowledgement also waits until Ratis has
+ * completed the last request that had changed the log at that point, or a later one.
  *
- * <p>Requests with entries are handed to Ratis one at a time, from all streams. Otherwise a delayed request of an old leader
- * could truncate entries that the member has already acknowledged to the new one. Heartbeats are never held back.
+ * <p>Requests with entries are handed to Ratis one at a time, from all streams. Otherwise a delayed request of an old
+ * leader could truncate entries that the member has already acknowledged to the new one. Heartbeats are never held
+ * back.
  */
 public final class DurableAppends {
     private final Follower follower;
@@ -67,7 +69,7 @@ public final class DurableAppends {
         long term();
     }
 
-    /** A successful reply that may not leave before write number {@code afterWrite} has completed. */
+    /** A successful reply that must not be sent before write number {@code afterWrite} has completed. */
     private record Acknowledgement(
             AppendEntriesReplyProto reply, long afterWrite, CompletableFuture<AppendEntriesReplyProto> result) {}
 
@@ -118,9 +120,10 @@ public final class DurableAppends {
     }
 
     /**
-     * Acknowledges entries without handing them to Ratis, which checks the leader and the log as for a heartbeat. Given the
-     * entries, Ratis 3.3.0 would keep the rest of its log but forget the membership changes in it ({@code
-     * ServerState.updateConfiguration}), and this member would use an outdated configuration until its next start.
+     * Acknowledges entries without handing them to Ratis, which checks the leader and the log as for a heartbeat. Given
+     * the entries, Ratis 3.3.0 would keep the rest of its log but discard the membership changes in it
+     * ({@code ServerState.updateConfiguration}), and this member would use an outdated configuration until its next
+     * start.
      */
     private CompletableFuture<AppendEntriesReplyProto> confirm(AppendEntriesRequestProto request) throws IOException {
         TermIndex last = lastEntryOf(request);

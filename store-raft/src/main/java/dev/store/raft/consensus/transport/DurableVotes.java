@@ -9,10 +9,10 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
- * Lets a vote leave only once its note is sure to outlive a loss of power. Ratis 3.3.0 forces the file of the note, not its
- * new name: the member could come back with the note before it, and vote a second time in the same term.
+ * Holds back a granted vote until it is durable. Ratis 3.3.0 syncs the file that stores the vote, but not the rename of
+ * that file. After a power loss the member could come back with the previous file, and vote twice in the same term.
  *
- * <p>A member's vote for itself counts once it leads: {@code SnapshotAppender} forces that one.
+ * <p>A member's vote for itself matters once it is the leader. {@code SnapshotAppender} syncs that vote.
  */
 public final class DurableVotes implements ServerInterceptor {
     private static final String VOTE =
@@ -20,7 +20,9 @@ public final class DurableVotes implements ServerInterceptor {
 
     private final Runnable force;
 
-    /** Made with what forces the note; it throws if that fails. */
+    /**
+     * @param force syncs the stored vote, and throws if that fails
+     */
     public DurableVotes(Runnable force) {
         this.force = force;
     }

@@ -5,10 +5,10 @@ import java.util.Objects;
 import org.apache.ratis.protocol.RaftPeer;
 
 /**
- * Where a member is reached. It may change; who the member is does not.
+ * The network addresses of a member. They may change, while the member's identity does not.
  *
- * @param raft host:port for the other members; empty if it is not known
- * @param client host:port for clients and for calls between members; empty if it is not known
+ * @param raft host:port for the other members; empty if it is unknown
+ * @param client host:port for clients and for RPCs between members; empty if it is unknown
  */
 public record Endpoints(String raft, String client) {
     public static Endpoints of(RaftPeer peer) {
@@ -26,7 +26,7 @@ public record Endpoints(String raft, String client) {
         return client + " (raft " + raft + ")";
     }
 
-    /** The member, reached here. */
+    /** Returns a copy of a peer with these addresses and the given priority. */
     public RaftPeer of(RaftPeer member, int priority) {
         return RaftPeer.newBuilder(member)
                 .setAddress(raft)

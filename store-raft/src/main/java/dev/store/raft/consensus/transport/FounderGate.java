@@ -11,12 +11,12 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds back Raft messages while a node with an empty data directory does not know whether it is founding a cluster or has
+ * Blocks Raft messages while a node with an empty data directory does not know whether it is founding a cluster or has
  * lost its disk.
  *
- * <p>The closed gate admits only the first election of a cluster: vote requests of candidates with an empty log. It opens
- * when the winner of such an election sends entries. That leader was elected while this process was running, and only by
- * members without a log, so an earlier data directory cannot have acknowledged anything to it.
+ * <p>While closed, it admits only the first election of a cluster: vote requests of candidates with an empty log. It
+ * opens when the winner of such an election sends entries. That leader was elected while this process was running, and
+ * only by members without a log, so an earlier data directory cannot have acknowledged anything to it.
  */
 public final class FounderGate {
     private static final int MAX_CANDIDATES = 64;
@@ -29,7 +29,7 @@ public final class FounderGate {
     private boolean clusterExists;
     private boolean retired;
 
-    /** Closes the gate. Called before the Raft port opens. */
+    /** Starts blocking messages. Called before the Raft port opens. */
     public synchronized void close(UUID groupId) {
         group = RaftGroupId.valueOf(groupId).toByteString();
         closed = true;
@@ -39,22 +39,22 @@ public final class FounderGate {
         return closed;
     }
 
-    /** Opens the gate, unless it is retired: this node is a founding member. */
+    /** Stops blocking, because this node is a founding member. Has no effect after {@link #retire}. */
     public synchronized void open() {
         closed = retired;
     }
 
     /**
-     * Closes the gate for good: this node must not act under its name.
+     * Blocks permanently, because this node must not act under its name.
      *
-     * @return false if the gate has opened in the meantime
+     * @return false if it has opened in the meantime
      */
     public synchronized boolean retire() {
         retired = closed;
         return retired;
     }
 
-    /** Notes that another member has a log. This node then no longer helps to elect a leader without one. */
+    /** Records that another member has a log. This node then no longer helps to elect a leader without one. */
     public synchronized void noteClusterExists() {
         clusterExists = true;
     }

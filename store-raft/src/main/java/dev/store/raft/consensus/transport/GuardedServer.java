@@ -18,8 +18,8 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Ratis server as the Raft port sees it: a proxy that sends appends through {@link DurableAppends}. A gRPC interceptor
- * cannot do this, because it never sees the completion of a request whose stream has broken.
+ * A proxy for the Ratis server behind the Raft port, which sends appends through {@link DurableAppends}. A gRPC
+ * interceptor cannot do this, because it never sees the completion of a request whose stream has broken.
  */
 public final class GuardedServer implements InvocationHandler {
     private final RaftServer server;

@@ -10,65 +10,67 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * Where the members are reached now. The cluster's configuration says it, but it can only be changed by a leader whom a
- * majority reaches. So what is known otherwise holds until the configuration says something new of that member: what it
- * told itself, and, for a member that was moved, what its settings say of the others.
+ * Tracks the current addresses of the members. They are in the Raft configuration, but only a leader with a quorum can
+ * change that. So other sources override a member's address until the configuration changes it. These are the member's
+ * own announcement and, if this member was moved, this member's settings.
  */
 public final class KnownEndpoints implements Members {
     private final Members direct;
     private final Map<RaftPeerId, Move> moves = new ConcurrentHashMap<>();
-    /** From the endpoints in the configuration to those of now. */
+    /** Maps the client endpoints in the configuration to the current ones. */
     private volatile Map<String, String> clients = Map.of();
 
     /**
-     * A member is somewhere else.
+     * A changed address of a member.
      *
-     * @param from where it was by the configuration
-     * @param to where it is
-     * @param told whether the member itself said so
+     * @param from its addresses in the configuration
+     * @param to its current addresses
+     * @param told whether the member itself announced them
      */
     private record Move(Endpoints from, Endpoints to, boolean told) {}
 
-    /** @param direct reaches a member at an address */
+    /**
+     * @param direct provides the client for an exact address
+     */
     public KnownEndpoints(Members direct) {
         this.direct = direct;
     }
 
-    /** The calls of the member that the configuration has at an endpoint. */
+    /** The client for the member that has this endpoint in the configuration, at its current address. */
     @Override
     public MemberCalls at(String clientEndpoint) {
         return direct.at(clients.getOrDefault(clientEndpoint, clientEndpoint));
     }
 
-    /** The calls of whoever listens at an address. */
+    /** The client for the node that listens at exactly this address. */
     public MemberCalls exactlyAt(String clientEndpoint) {
         return direct.at(clientEndpoint);
     }
 
-    /** A member of the configuration was moved, as it tells itself. */
+    /** Records a member's new addresses, as announced by that member. */
     public void told(RaftPeer member, Endpoints to) {
         moves.put(member.getId(), new Move(Endpoints.of(member), to, true));
     }
 
-    /** A member of the configuration was moved, as the settings tell. */
+    /** Records a member's new addresses, as assumed from this member's settings. */
     public void supposed(RaftPeer member, Endpoints to) {
         moves.putIfAbsent(member.getId(), new Move(Endpoints.of(member), to, false));
     }
 
-    /** Where a member of the configuration is. */
+    /** The current addresses of a member of the configuration. */
     public Endpoints of(RaftPeer member) {
         Endpoints known = Endpoints.of(member);
         Move move = moves.get(member.getId());
         return move != null && move.from.equals(known) ? move.to : known;
     }
 
-    /** What the configuration should say of where a member is. */
+    /** The addresses that the configuration should have for a member. Only announced addresses count. */
     public Endpoints toldOf(RaftPeer member) {
         Move move = moves.get(member.getId());
         return move != null && move.told ? of(member) : Endpoints.of(member);
     }
 
-    /** Takes note of the members of the present configuration. */
+    /** Updates the mapping from the members of the current configuration. */
     public void look(Collection<RaftPeer> members) {
         Map<String, String> now = new HashMap<>();
         for (RaftPeer member : members) {

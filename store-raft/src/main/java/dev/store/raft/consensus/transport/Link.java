@@ -8,7 +8,7 @@ public interface Link {
     /** Sends a request. A failure closes the link. */
     void send(AppendEntriesRequestProto request);
 
-    /** Whether nearly everything that was sent has left this process. */
+    /** Whether the link's send buffer is nearly empty. */
     boolean isWritable();
 
     void close();

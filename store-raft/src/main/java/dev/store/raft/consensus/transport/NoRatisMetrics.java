@@ -14,11 +14,11 @@ import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Keeps none of Ratis' own metrics. Nobody reads them: what operators see is measured by the parts that know its meaning.
- * Ratis' default implementation keeps samples of each timer in a skip list, and there are several timers on the way of an
- * entry of the log.
+ * A Ratis metrics registry that discards everything. Ratis' own metrics are never read: Store's metrics are measured by
+ * the components that know their meaning. Ratis' default implementation keeps the samples of each timer in a skip list,
+ * and each log entry passes several timers.
  *
- * <p>Public because Ratis finds it by {@link java.util.ServiceLoader}.
+ * <p>It is public because Ratis finds it through {@link java.util.ServiceLoader}.
  */
 public final class NoRatisMetrics extends MetricRegistries {
     private static final LongCounter COUNTER = new Uncounted();
@@ -54,7 +54,7 @@ public final class NoRatisMetrics extends MetricRegistries {
 
     @Override
     public void clear() {
-        // There is nothing to forget.
+        // There is nothing to clear.
     }
 
     @Override
@@ -74,10 +74,10 @@ public final class NoRatisMetrics extends MetricRegistries {
     }
 
     private static UnsupportedOperationException notKept() {
-        return new UnsupportedOperationException("metrics of Ratis are not kept (expected: no reporter of them)");
+        return new UnsupportedOperationException("Ratis metrics are disabled (expected: no metrics reporter)");
     }
 
-    /** Takes everything and keeps nothing. */
+    /** Accepts all metrics and stores none. */
     private record Registry(MetricRegistryInfo info) implements RatisMetricRegistry {
         @Override
         public Timekeeper timer(String name) {
@@ -96,7 +96,7 @@ public final class NoRatisMetrics extends MetricRegistries {
 
         @Override
         public <T> void gauge(String name, Supplier<Supplier<T>> gaugeSupplier) {
-            // Nobody asks.
+            // The value is never read.
         }
 
         @Override
@@ -108,12 +108,12 @@ public final class NoRatisMetrics extends MetricRegistries {
     private static final class Uncounted implements LongCounter {
         @Override
         public void inc(long n) {
-            // Nobody asks.
+            // The value is never read.
         }
 
         @Override
         public void dec(long n) {
-            // Nobody asks.
+            // The value is never read.
         }
 
         @Override

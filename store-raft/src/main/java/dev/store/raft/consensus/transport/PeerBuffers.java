@@ -7,11 +7,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where the buffers for what members send each other come from. Without memory for one Netty closes the connection that
- * wanted it, and tells nobody: the member would be without its leader now and then. So the log is told, which ends a
- * process that lacks memory.
+ * The Netty buffer allocator for Raft traffic, which logs out-of-memory errors. When an allocation fails, Netty
+ * silently closes the connection that needed it, and the member would intermittently lose its leader. Logging the error
+ * makes the process exit, as it does for any logged lack of memory.
  *
- * <p>Otherwise the same as gRPC's own: chunks of 2 MiB.
+ * <p>It is otherwise the same as gRPC's allocator, with chunks of 2 MiB.
  */
 final class PeerBuffers extends PooledByteBufAllocator {
     private static final Logger LOG = LoggerFactory.getLogger(PeerBuffers.class);
@@ -30,7 +30,7 @@ final class PeerBuffers extends PooledByteBufAllocator {
                 defaultUseCacheForAllThreads());
     }
 
-    /** One for all connections of the process. */
+    /** The allocator that all connections of the process share. */
     static ByteBufAllocator ofProcess() {
         return OF_PROCESS;
     }
@@ -40,7 +40,7 @@ final class PeerBuffers extends PooledByteBufAllocator {
         try {
             return super.newDirectBuffer(initialCapacity, maxCapacity);
         } catch (OutOfMemoryError e) {
-            LOG.error("no memory for what another member sends", e);
+            LOG.error("out of memory for a Raft message from another member", e);
             throw e;
         }
     }

@@ -23,10 +23,10 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says on which threads the calls between members run: the entries and heartbeats that come in where the
- * {@link PeerExecutor} says, answers to them on the thread that reads them, which has little to do with each, and
- * everything else (votes, which are synced to disk, and snapshots) on gRPC's own pool. What is meant for another member is
- * refused before.
+ * Configures the gRPC server of the Raft port, and chooses the threads for Raft RPCs. Incoming entries and heartbeats
+ * run on the {@link PeerExecutor}. Their replies are cheap to handle, and run on the thread that reads them. Everything
+ * else (votes, which are synced to disk, and snapshots) runs on gRPC's own pool. Requests that are addressed to another
+ * member are refused first.
  */
 public final class PeerCalls implements GrpcServices.Customizer {
     private static final AtomicBoolean CHANNELS_SET = new AtomicBoolean();
@@ -38,14 +38,16 @@ public final class PeerCalls implements GrpcServices.Customizer {
     private final @Nullable PeerEncryption encryption;
     private volatile @Nullable RaftServerAsynchronousProtocol server;
 
-    /** @param encryption null without */
+    /**
+     * @param encryption null without TLS
+     */
     public PeerCalls(RecipientCheck self, PeerExecutor appends, @Nullable PeerEncryption encryption) {
         this.self = self;
         this.appends = appends;
         this.encryption = encryption;
     }
 
-    /** What other members are dialed with; null without encryption. */
+    /** The TLS context for outgoing connections; null without TLS. */
     public @Nullable SslContext dialing() {
         return encryption == null ? null : encryption.dialing();
     }
@@ -66,7 +68,7 @@ public final class PeerCalls implements GrpcServices.Customizer {
         builder.withChildOption(ChannelOption.ALLOCATOR, PeerBuffers.ofProcess());
         builder.protocolNegotiator(new LinkNegotiator(encryption, this::newLinkReceiver))
                 .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS);
-        // The last one sees a call first.
+        // The last interceptor sees a call first.
         return builder.intercept(self).intercept(new ServersOnly()).callExecutor(new ServerCallExecutorSupplier() {
             @Override
             public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata metadata) {
@@ -76,9 +78,9 @@ public final class PeerCalls implements GrpcServices.Customizer {
     }
 
     /**
-     * Has the channels that Ratis makes from now on run their callbacks on an {@link AnswerExecutor}, and keep the
-     * {@link SnapshotReplyOrder}. Ratis 3.3.0 has no setting for either; the registry is that of its own, relocated gRPC, which
-     * nothing else in the process uses.
+     * Makes all gRPC channels that Ratis creates from now on run their callbacks on an {@link AnswerExecutor}, and use
+     * {@link SnapshotReplyOrder}. Ratis 3.3.0 has no setting for either. The registry belongs to Ratis' relocated gRPC,
+     * which nothing else in the process uses.
      */
     public static void answerInline() {
         if (CHANNELS_SET.compareAndSet(false, true)) {

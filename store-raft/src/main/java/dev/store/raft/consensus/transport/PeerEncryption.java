@@ -22,14 +22,18 @@ import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encrypts Ratis' connections, which are those of a Netty of its own. Its port takes both kinds while members are changed over
- * one by one: the first bytes of a connection tell. gRPC is set up only then, as it would greet first.
+ * Adds TLS to Ratis' connections, which use Ratis' relocated Netty. During a rolling switch to TLS, the port accepts
+ * both TLS and plaintext, and tells them apart by the first bytes. gRPC is set up only after that, because it would
+ * otherwise send its preface first.
  */
 public final class PeerEncryption implements ProtocolNegotiator {
-    /** A session that is taken up again skips the look at certificates. Connections are few and long, so nothing is lost. */
+    /**
+     * A resumed session skips the certificate check, so sessions expire quickly. That costs nothing, because
+     * connections are few and long-lived.
+     */
     private static final int SESSION_SECONDS = 1;
 
-    /** What precedes each part of TLS (RFC 8446, 5.1). */
+    /** The size of a TLS record header (RFC 8446, 5.1). */
     private static final int RECORD_HEADER_BYTES = 5;
 
     private final MemberTls tls;
@@ -37,9 +41,9 @@ public final class PeerEncryption implements ProtocolNegotiator {
     private volatile Encrypted encrypted;
 
     /**
-     * Sets up connections with TLS.
+     * The server side of TLS for one set of certificates.
      *
-     * @param generation of the certificates that it was made with
+     * @param generation the generation of those certificates
      */
     private record Encrypted(long generation, SslContext context, ProtocolNegotiator negotiator) {}
 
@@ -74,7 +78,7 @@ public final class PeerEncryption implements ProtocolNegotiator {
         watch(handler.channel());
     }
 
-    /** What other members are dialed with; null without encryption. */
+    /** The TLS context for outgoing connections; null if they use plaintext. */
     public @Nullable SslContext dialing() {
         return tls.dials() ? context(SslContextBuilder.forClient().keyManager(tls.key())) : null;
     }
@@ -87,7 +91,7 @@ public final class PeerEncryption implements ProtocolNegotiator {
                     .sessionTimeout(SESSION_SECONDS)
                     .build();
         } catch (SSLException e) {
-            throw new IllegalStateException("this JDK cannot speak TLS", e);
+            throw new IllegalStateException("this JDK cannot create a TLS context", e);
         }
     }
 
@@ -113,7 +117,7 @@ public final class PeerEncryption implements ProtocolNegotiator {
             this.grpc = grpc;
         }
 
-        /** What begins the negotiation comes before there is anything to negotiate. */
+        /** Holds back the event that starts gRPC's negotiation, because it fires before any bytes have arrived. */
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
             if (event != InternalProtocolNegotiationEvent.getDefault()) {
@@ -137,17 +141,17 @@ public final class PeerEncryption implements ProtocolNegotiator {
             if (speaksTls) {
                 watch(context.channel());
             }
-            // Passes on what it has read.
+            // Removing this handler passes on the bytes that it has read.
             context.pipeline().remove(this);
         }
     }
 
-    // The check knows Netty's futures, which nobody need wait for, by Netty's own name only.
+    // Error Prone does not recognize the futures of the relocated Netty, which need not be awaited.
     @SuppressWarnings("FutureReturnValueIgnored")
     private void watch(Channel channel) {
         SslHandler handshake = channel.pipeline().get(SslHandler.class);
         MemberTls.Connection connection = tls.begins("raft " + channel.remoteAddress(), () -> {
-            // Past gRPC's handlers, which would first wait for the calls to end.
+            // Bypass gRPC's handlers, which would first wait for the calls to finish.
             ChannelHandlerContext first = channel.pipeline().firstContext();
             var unused = first == null ? channel.close() : first.close();
         });

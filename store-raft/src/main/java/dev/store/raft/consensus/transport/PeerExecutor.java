@@ -9,11 +9,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs what a leader sends on the thread that has read it, as long as this member follows one. To take an entry then means
- * to queue it for the log's own thread, which costs less than to wake another one for it.
+ * Runs a leader's AppendEntries requests on the event loop that read them, while this member follows a leader.
+ * Accepting an entry then only queues it for the log writer thread, which costs less than waking another thread.
  *
- * <p>At all other times it may mean to end an election of one's own first, and to wait for its end, which may depend on
- * answers that the same thread has to read: that is done elsewhere.
+ * <p>At all other times the requests run in a pool. A request may then have to abort this member's own election and
+ * wait for it, which can depend on responses that the same event loop must read.
  */
 public final class PeerExecutor implements Executor, AutoCloseable {
     private final ExecutorService others;
@@ -24,7 +24,7 @@ public final class PeerExecutor implements Executor, AutoCloseable {
                 0, Integer.MAX_VALUE, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), threads, (task, pool) -> {});
     }
 
-    /** Tells how to know whether this member follows a leader. */
+    /** Sets the test for whether this member follows a leader. */
     public void inlineWhile(BooleanSupplier following) {
         this.follows = following;
     }

@@ -19,9 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has Ratis dial members where they are. Ratis 3.3.0 keeps the first address that it was told of a member for as long as the
- * process lives ({@code PeerProxyMap.addRaftPeers}), whatever the configuration says later, and has no call that changes it:
- * so the entry is taken out of its map, as {@code resetProxy} does it, and made anew.
+ * Keeps Ratis' connections pointed at the members' current addresses. Ratis 3.3.0 keeps the first address that it
+ * learned for a member for the life of the process ({@code PeerProxyMap.addRaftPeers}), regardless of later
+ * configurations, and has no API to change it. So this class removes the entry from Ratis' map, as {@code resetProxy}
+ * does, and recreates it.
  */
 public final class PeerRoutes {
     private static final Logger LOG = LoggerFactory.getLogger(PeerRoutes.class);
@@ -38,7 +39,7 @@ public final class PeerRoutes {
         this.lock = RatisInternals.read(proxies, PeerProxyMap.class, "resetLock");
     }
 
-    /** Has a member dialed at its address from now on. */
+    /** Makes Ratis connect to a member at the given address from now on. */
     public void point(RaftPeer member) {
         Object entry = entries.get(member.getId());
         if (entry != null && dialed(entry).getAddress().equals(member.getAddress())) {
@@ -46,13 +47,13 @@ public final class PeerRoutes {
         }
         Object replaced = replace(member);
         if (replaced != null) {
-            LOG.info("member {} is reached at {}", RaftIds.name(member.getId()), member.getAddress());
+            LOG.info("member {} is now at {}", RaftIds.name(member.getId()), member.getAddress());
             close(replaced, member.getId());
         }
     }
 
     private @Nullable Object replace(RaftPeer member) {
-        // Whoever looks for the entry meanwhile waits for this lock (PeerProxyMap.getProxy).
+        // A concurrent lookup of the entry waits for this lock (PeerProxyMap.getProxy).
         synchronized (lock) {
             Object replaced = entries.remove(member.getId());
             proxies.addRaftPeers(List.of(member));
@@ -60,14 +61,14 @@ public final class PeerRoutes {
         }
     }
 
-    /** Has all members dialed again, each on a new connection. Returns at once. */
+    /** Replaces the connections to all members. Returns at once. */
     public void renew() {
         for (Object entry : List.copyOf(entries.values())) {
             renew(dialed(entry));
         }
     }
 
-    /** Replaces the connections to a member that is silent, which also resolves its name again. Returns at once. */
+    /** Replaces the connections to an unresponsive member, which also resolves its name again. Returns at once. */
     public void reconnect(RaftPeerId member) {
         Object entry = entries.get(member);
         if (entry != null) {
@@ -86,15 +87,15 @@ public final class PeerRoutes {
     }
 
     /**
-     * Has a member dialed at once that did not answer, for as long as votes are asked for. gRPC waits longer after each attempt
-     * that failed, up to two minutes, and only the leader's appenders cut that short (GrpcLogAppender.resetClient): after a long
-     * time without a majority, who came back was not asked for its vote.
+     * Resets the reconnect backoff for a member; used while there is no leader. gRPC waits longer after each failed
+     * attempt, up to two minutes, and only the leader's appenders reset that (GrpcLogAppender.resetClient). After a
+     * long loss of quorum, a member that came back was therefore not asked for its vote.
      */
     public void redial(RaftPeerId member) {
         try {
             RatisInternals.call(proxies.getProxy(member), "resetConnectBackoff");
         } catch (IOException e) {
-            LOG.debug("member {} cannot be dialed: {}", member, e.toString());
+            LOG.debug("cannot reconnect to member {}: {}", member, e.toString());
         }
     }
 
@@ -104,7 +105,7 @@ public final class PeerRoutes {
             try {
                 connection.close();
             } catch (IOException e) {
-                LOG.warn("the old connection to member {} could not be closed: {}", member, e.toString());
+                LOG.warn("cannot close the old connection to member {}: {}", member, e.toString());
             }
         }
     }

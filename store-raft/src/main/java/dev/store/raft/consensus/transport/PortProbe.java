@@ -6,13 +6,16 @@ import java.net.ConnectException;
 import java.net.Proxy;
 import java.net.Socket;
 
-/** Finds out whether a process listens on a port of another member. */
+/** Checks whether a process listens on another member's port. */
 public final class PortProbe {
     private static final int CONNECT_MS = 100;
 
     private PortProbe() {}
 
-    /** Whether nobody listens there: the process has ended, or never was. May wait for a moment. */
+    /**
+     * Whether the port refuses connections, which means that the process has exited or never started. May block
+     * briefly.
+     */
     public static boolean refuses(String endpoint) {
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(PeerAddress.socket(endpoint), CONNECT_MS);
@@ -20,7 +23,7 @@ public final class PortProbe {
         } catch (ConnectException e) {
             return true;
         } catch (IOException e) {
-            // Not reached in time, or not known by name: this says nothing of the process.
+            // A timeout or an unknown host name says nothing about the process.
             return false;
         }
     }

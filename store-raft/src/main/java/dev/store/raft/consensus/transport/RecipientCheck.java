@@ -22,14 +22,14 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses what members send to another one than this. An address may have been given to another data folder since: an old
- * disk that is started in the place of its successor must neither vote nor acknowledge for it. Ratis 3.3.0 looks at the
- * group only.
+ * Refuses Raft requests that are addressed to another member. An address may have passed to a node with another data
+ * directory. An old disk that is started in place of its successor must neither vote nor acknowledge entries for that
+ * successor. Ratis 3.3.0 checks only the group id.
  *
- * <p>Refuses also to vote while this member, with an empty folder, cannot know what it has forgotten.
+ * <p>It also refuses to vote while this member has an empty data directory, and so cannot know what it has lost.
  */
 public final class RecipientCheck implements ServerInterceptor {
-    /** Whether this member has an empty folder, and others may hold what it has forgotten. */
+    /** Whether this member has an empty log, and other members may hold entries that it has lost. */
     private final BooleanSupplier forgetful;
 
     private final RaftPeerId self;
@@ -105,13 +105,13 @@ public final class RecipientCheck implements ServerInterceptor {
         if (undecided != null) {
             return undecided;
         }
-        // Two members with empty logs begin a cluster. But whoever has a log must ask somebody who remembers: Ratis
-        // 3.3.0
-        // counts this vote while the candidate knows of no commit, as after each start (LeaderElection.waitForResults).
+        // Two members with empty logs may found a cluster. But a candidate with a log must get its votes from members
+        // that still have theirs. Ratis 3.3.0 would count this vote while the candidate knows no commit index, as after
+        // each start (LeaderElection.waitForResults).
         return message instanceof RequestVoteRequestProto vote
                         && vote.getCandidateLastEntry().getTerm() > 0
                         && forgetful.getAsBoolean()
-                ? "member " + self + " has an empty data folder, and votes when a leader has filled it"
+                ? "member " + self + " has an empty data directory, and does not vote until a leader has sent it the log"
                 : null;
     }
 
@@ -135,7 +135,7 @@ public final class RecipientCheck implements ServerInterceptor {
         }
     }
 
-    /** What all requests between members begin with; null in those of clients. */
+    /** The header that all requests between members have; null for a client's request. */
     private static @Nullable RaftRpcRequestProto request(Object message) {
         if (message instanceof AppendEntriesRequestProto append) {
             return append.getServerRequest();

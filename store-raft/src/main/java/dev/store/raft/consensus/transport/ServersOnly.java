@@ -8,8 +8,9 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Refuses, before a message is read, whatever is not a call between members. Ratis serves its own clients and administrators on
- * the same port, who could write past the state machine's rules, take members out, or stop them.
+ * Refuses every call on the Raft port that is not an RPC between members, before reading its message. Ratis also serves
+ * its own client and admin protocols on that port. Those could bypass the state machine's checks, remove members or
+ * stop them.
  */
 final class ServersOnly implements ServerInterceptor {
     @Override

@@ -1,4 +1,7 @@
-/** How members reach each other: addresses, threads, and whose requests are taken. */
+/**
+ * The Raft transport between members: addresses, TLS, replication links, threading, and the guards on incoming
+ * requests.
+ */
 @NullMarked
 package dev.store.raft.consensus.transport;
 
