@@ -10,11 +10,11 @@ import dev.store.raft.v1.Command;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The id under which the response to a command is remembered, and the owner of that id.
+ * The operation id under which the result of a command is stored for deduplication, and the owner of that id.
  *
- * <p>A client id belongs to the principal that used it first. While access control is enforced, another principal that names the same
- * client id gets a private one, derived from both. Neither sees the other's responses or moves the other's acknowledged sequence
- * number, and each keeps exactly-once semantics.
+ * <p>A client id belongs to the principal that used it first. While access control is enforced, another principal that
+ * names the same client id gets a private one, derived from both. Neither sees the other's responses or moves the
+ * other's acknowledged sequence number, and each keeps exactly-once semantics.
  *
  * @param owner null leaves the owner of the client id as it is
  */

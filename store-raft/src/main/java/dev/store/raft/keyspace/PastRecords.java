@@ -5,7 +5,7 @@ import dev.store.raft.storage.OrderedReader;
 import dev.store.raft.storage.RowCursor;
 import org.jspecify.annotations.Nullable;
 
-/** Records as they were at an older revision that is not compacted. */
+/** The records at a past revision that is not compacted, read through the history index. */
 final class PastRecords implements RecordSource {
     private final OrderedReader reader;
     private final long revision;
@@ -34,7 +34,7 @@ final class PastRecords implements RecordSource {
         return new Cursor(reader.cursor(Rows.historyStart(range.start()), Rows.historyStart(range.end())), descending);
     }
 
-    /** The record that a change at a revision left; null for a deletion. */
+    /** The record that the change at a revision wrote; null for a deletion. */
     @Nullable
     KeyRecord recordAt(ByteString scopedKey, long at) {
         byte[] row = reader.get(Rows.revision(at, scopedKey));
@@ -45,8 +45,8 @@ final class PastRecords implements RecordSource {
     }
 
     /**
-     * Goes from key to key of the history table. Every key with a record at the revision has a history row at or below
-     * it: compaction keeps the newest one.
+     * Iterates over the keys of the history table. Every key that exists at the revision has a history row at or below
+     * it, because compaction keeps the latest such row.
      */
     private final class Cursor implements KeyspaceView.KeyCursor {
         private final RowCursor rows;
@@ -79,7 +79,7 @@ final class PastRecords implements RecordSource {
             if (key == null) {
                 return descending ? rows.last() : rows.first();
             }
-            // No row starts with the bare escaped key, so this lands on the key before.
+            // No row equals the bare escaped key, so this seeks to the previous key.
             return descending ? rows.seekForPrevious(Rows.historyStart(key)) : rows.seek(Rows.historyEnd(key));
         }
 

@@ -15,25 +15,32 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Takes rows out of the storage that compaction made unreadable.
+ * Deletes the rows that a compaction has made unreadable (physical compaction).
  *
- * <p>The compaction itself is the replicated {@code Compact} command, which only moves the compaction revision. What it
- * makes unreadable is no longer part of the visible state, so each member removes it at its own pace, in small batches,
- * without holding up the apply thread; the progress is stored with each batch. The work is one pass over the revision
- * log between two compaction revisions: each change there names the record that it replaced, which is now unreachable.
+ * <p>The compaction itself is the replicated {@code Compact} command, which only advances the compaction revision. The
+ * unreadable rows are no longer part of the visible state. So each member deletes them at its own pace, in small
+ * batches, without blocking the apply thread, and stores its progress with each batch. The work is one pass over the
+ * revision log between two compaction revisions: each change there names the record that it replaced, which is now
+ * unreachable.
  *
- * <p>The newest change of each key stays, for the state at the compaction revision can still be read; so does a deletion
- * made exactly there, for its event can still be watched (losing it was etcd #18089 and #19179).
+ * <p>The latest change of each key stays, because the state at the compaction revision can still be read. A deletion at
+ * exactly that revision also stays, because its event can still be watched (losing it was etcd #18089 and #19179).
  */
 final class PhysicalCompactor {
     private static final int ROWS_PER_BATCH = 1_000;
-    /** Less than this is not worth a rewrite of files; RocksDB gets to it when it finds it worthwhile. */
+    /**
+     * The minimum number of removed bytes for which files are rewritten. Smaller amounts are left to RocksDB's own
+     * compactions.
+     */
     static final long RECLAIM_BYTES = 16 << 20;
 
-    /** Nor is less than this part of all files, so that a rewrite costs a few times what it gives back, and no more. */
+    /**
+     * The removed bytes must also be at least the total file size divided by this, which bounds the cost of a rewrite
+     * per byte freed.
+     */
     private static final int RECLAIM_SHARE = 4;
 
-    /** Of so many deletions the size is looked up, of those after them that of one in so many. */
+    /** The sizes of this many deletions are looked up. After that, only one in {@link #MEASURED_SHARE} is sampled. */
     private static final int MEASURED_DELETIONS = 10_000;
 
     private static final int MEASURED_SHARE = 50;
@@ -47,15 +54,18 @@ final class PhysicalCompactor {
     private volatile long done;
     private volatile boolean stopped;
     /**
-     * Bytes removed since files were rewritten; counted, because tombstones weigh so little that RocksDB lets gigabytes lie
-     * under a few thousand of them. An estimate: a version that was removed is not read once more, but taken to be as large
-     * as the one that replaced it; only where a deletion did, its size is looked up.
+     * The bytes removed since files were last rewritten. They are counted here because tombstones are so small that
+     * RocksDB leaves gigabytes under a few thousand of them. It is an estimate: a removed version is not read again,
+     * but assumed to be as large as the version that replaced it. Its size is looked up only if a deletion replaced it.
      */
     private long removedBytes;
 
-    /** The part of it that was deleted: that much lies under tombstones in the table of current records too. */
+    /**
+     * The part of those bytes that belonged to deleted keys. The same amount lies under tombstones in the table of
+     * current records.
+     */
     private long deletedBytes;
-    /** Deletions of this pass. */
+    /** The number of deletions in this pass. */
     private int deletions;
 
     PhysicalCompactor(OrderedStore store, Executor executor, Consumer<Throwable> onFailure) {
@@ -66,7 +76,7 @@ final class PhysicalCompactor {
         this.done = row == null ? 0 : Rows.getLong(row, 0);
     }
 
-    /** Everything superseded at or below this revision may go. */
+    /** Starts to remove all versions that were superseded at or below this revision. */
     void compactTo(long revision) {
         if (revision > done) {
             wanted = revision;
@@ -76,12 +86,12 @@ final class PhysicalCompactor {
         }
     }
 
-    /** Unreadable rows up to this revision are gone. */
+    /** The revision up to which unreadable rows have been removed. */
     long done() {
         return done;
     }
 
-    /** Completes when unreadable rows up to a revision are gone; fails if this keyspace is closed before. */
+    /** Completes when the unreadable rows up to a revision are removed. Fails if this keyspace is closed first. */
     CompletableFuture<Void> await(long revision) {
         synchronized (waiting) {
             if (revision <= done) {
@@ -106,8 +116,8 @@ final class PhysicalCompactor {
     private static StoreException stoppedBefore(long revision) {
         return new StoreException(
                 ErrorCode.NOT_READY,
-                "history up to revision " + revision + " is forgotten, but its rows are not removed yet: this member is"
-                        + " stopping, or was sent a new state");
+                "history up to revision " + revision + " is compacted, but its rows are not removed yet: this member is stopping, or has"
+                        + " installed a snapshot");
     }
 
     private void run() {
@@ -127,7 +137,7 @@ final class PhysicalCompactor {
         }
     }
 
-    /** Removes what became unreadable when the compaction revision moved from one to the other. */
+    /** Removes the rows that became unreadable when the compaction revision moved from {@code from} to {@code to}. */
     private void pass(long from, long to) {
         WriteImage image = new WriteImage();
         long reached = from;
@@ -137,9 +147,9 @@ final class PhysicalCompactor {
             for (boolean valid = rows.first(); valid && !stopped; valid = rows.next()) {
                 long revision = Rows.revisionOf(rows.key());
                 if (image.count() >= ROWS_PER_BATCH) {
-                    // Rows of `reached` itself are all looked at once the next revision comes, but deletions there
-                    // count as
-                    // "exactly at" again. One revision may have any number of rows: it is begun again after a restart.
+                    // All rows of `reached` have been processed once the next revision begins, except that a resumed
+                    // pass handles its deletions again. A revision may have any number of rows; a partly processed one
+                    // is repeated after a restart.
                     write(image, revision == reached ? done : reached);
                 }
                 reached = revision;
@@ -175,7 +185,9 @@ final class PhysicalCompactor {
         }
     }
 
-    /** To look up each of half a million rows would take most of the time. */
+    /**
+     * Estimates the size of a deleted row by sampling, because looking up half a million rows would dominate the pass.
+     */
     private long deletedSize(OrderedReader reader, byte[] row) {
         int share = deletions++ < MEASURED_DELETIONS ? 1 : MEASURED_SHARE;
         if (deletions % share != 0) {

@@ -1,16 +1,17 @@
 package dev.store.raft.keyspace;
 
 /**
- * How many bytes of values that were replaced or deleted one log entry may hold for watchers. Past it the records before the
- * changes are held without their values: whoever wants those reads them from history, a part at a time.
+ * Limits the bytes of replaced and deleted values that one log entry keeps in memory for watchers. Beyond the limit,
+ * previous records are kept without their values. A watcher that needs those values reads them from the history, in
+ * parts.
  */
 final class PreviousValues {
-    /** For all commands of an entry together. */
+    /** The limit for all commands of an entry together. */
     static final long MOST_BYTES = 16L << 20;
 
     private long bytes;
 
-    /** The record if its value may be held, else the record without it. */
+    /** Returns the record if its value is within the limit, and otherwise a copy without the value. */
     KeyRecord held(KeyRecord previous) {
         if (bytes + previous.value().size() > MOST_BYTES) {
             return previous.withoutValue();

@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Evaluates one range over records: filters, sorting, pages, counts. */
+/** Evaluates a range request over records, with filters, sorting, pagination and counting. */
 final class RangeEvaluator {
-    /** Most bytes of keys and values held while sorting. */
+    /** The maximum size of the keys and values that are held for sorting. */
     private static final long SORTED_BYTES = 64L << 20;
 
     private final RecordSource records;
@@ -34,10 +34,10 @@ final class RangeEvaluator {
     /**
      * Evaluates a validated range.
      *
-     * @param records records at the revision
+     * @param records the records at the revision
      * @param revision the revision to report
-     * @param countsKeys whether keys count for how much may be sorted; within a write that depends on its {@link
-     *     FeatureLevel}
+     * @param countsKeys whether keys count toward the size limit for sorting; within a write, this depends on the
+     *     {@link FeatureLevel}
      */
     static RangeResult evaluate(RecordSource records, Scope scope, Range range, long revision, boolean countsKeys) {
         RangeEvaluator evaluator = new RangeEvaluator(records, scope, range, revision, countsKeys);
@@ -105,7 +105,7 @@ final class RangeEvaluator {
         return page.result.build();
     }
 
-    /** What is left of a range after a key of it, in the order of reading; some key is left. */
+    /** The rest of a range after one of its keys, in the order of reading. At least one key must remain. */
     private static KeyRange after(ByteString last, KeyRange keys, boolean descending) {
         return descending
                 ? new KeyRange(keys.start(), last)
@@ -122,7 +122,7 @@ final class RangeEvaluator {
         if (range.getSortOrder() == SortOrder.SORT_ORDER_DESCENDING) {
             order = order.reversed();
         }
-        // Equal ones stay in ascending key order: the sort is stable.
+        // The sort is stable, so ties stay in ascending key order.
         candidates.sort(order);
         Page page = new Page();
         boolean more = false;
@@ -193,7 +193,7 @@ final class RangeEvaluator {
 
     private record Candidate(ByteString key, KeyRecord keyRecord) {}
 
-    /** Entries up to the limits of a page; the first one always fits. */
+    /** Collects key-value pairs up to the limits of a page. The first pair always fits. */
     private final class Page {
         private final RangeResult.Builder result = RangeResult.newBuilder().setRevision(revision);
         private final long maxEntries = range.getLimit() == 0 ? Limits.PAGE_ENTRIES : range.getLimit();

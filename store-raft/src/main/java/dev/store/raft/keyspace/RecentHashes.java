@@ -4,11 +4,14 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * Rolling hashes at recent log indexes, to be compared with those of other members: the newest, by which members that have
- * nothing to do find a difference in what they did last, and some before it.
+ * Keeps the rolling state hashes at recent log indexes, for comparison with other members. It holds the latest hash,
+ * with which idle members detect a divergence in their last entries, and a sample of earlier ones.
  */
 final class RecentHashes {
-    /** Of earlier indexes only those divisible by this, so that members that are at different places have some in common. */
+    /**
+     * Earlier hashes are kept only at multiples of this index, so that members at different indexes have some in
+     * common.
+     */
     private static final int STRIDE = 8;
 
     private static final int KEPT = 512;

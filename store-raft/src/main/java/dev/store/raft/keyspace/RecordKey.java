@@ -7,26 +7,26 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Keys of records, relative to the record area of a namespace.
+ * Encodes and decodes the keys of internal records, relative to the record area of a namespace.
  *
- * <p>Form: the letter of the kind, then each part followed by a zero byte, then, for some kinds, a number of eight bytes,
- * most significant first. Parts hold no zero byte, so the records whose first parts are equal are one range of keys, and
- * no name is a prefix of another by accident.
+ * <p>A key is the letter of its kind, then each part followed by a zero byte. Some kinds add an eight-byte big-endian
+ * number. Parts contain no zero byte. So the records with the same leading parts form one key range, and no name is
+ * accidentally a prefix of another.
  */
 public final class RecordKey {
     private RecordKey() {}
 
     /**
-     * The key of the record with these parts; also what the keys of all records start with that have these first parts.
+     * The key of the record with these parts. It is also the prefix of all records with these leading parts.
      *
-     * @throws IllegalArgumentException if a part holds a zero byte; requests are checked before
+     * @throws IllegalArgumentException if a part contains a zero byte; requests are validated earlier
      */
     public static ByteString of(RecordKind kind, String... parts) {
         ByteString.Output key = ByteString.newOutput(64);
         key.write(kind.letter());
         for (String part : parts) {
             if (part.indexOf('\0') >= 0) {
-                throw new IllegalArgumentException("record key: a part holds a zero byte (expected: none)");
+                throw new IllegalArgumentException("record key: a part contains a zero byte (expected: none)");
             }
             byte[] bytes = part.getBytes(StandardCharsets.UTF_8);
             key.write(bytes, 0, bytes.length);
@@ -35,14 +35,14 @@ public final class RecordKey {
         return key.toByteString();
     }
 
-    /** A key that ends with a number. */
+    /** Appends a number to a key. */
     public static ByteString numbered(ByteString key, long number) {
         ByteBuffer bytes = ByteBuffer.allocate(8).putLong(number);
         bytes.flip();
         return key.concat(ByteString.copyFrom(bytes));
     }
 
-    /** The number that a key ends with. */
+    /** The number at the end of a key. */
     public static long number(ByteString key) {
         return key.substring(key.size() - 8).asReadOnlyByteBuffer().getLong();
     }

@@ -7,14 +7,15 @@ import dev.store.raft.access.NameSpan;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What records are of, for who asks whether they may be changed.
+ * Maps internal records to the resource whose permissions control them.
  *
- * @param kind what they belong to
- * @param names of what
- * @param rules whether they say how something is kept, and are no part of it
+ * @param kind the type of the resource
+ * @param names the names of the resource
+ * @param rules whether the records hold management settings, such as a policy or a schema, rather than the resource's
+ *     data
  */
 record RecordResource(AccessKind kind, NameSpan names, boolean rules) {
-    /** What records with some keys are of; null if nobody owns them. */
+    /** The resource of the selected records; null if they need no permission. */
     static @Nullable RecordResource of(KeySelector keys) {
         return switch (keys.getKindCase()) {
             case KEY -> of(keys.getKey());
@@ -25,12 +26,12 @@ record RecordResource(AccessKind kind, NameSpan names, boolean rules) {
         };
     }
 
-    /** What the records are of whose keys begin with some bytes. */
+    /** The resource of the records whose keys have a prefix. */
     static @Nullable RecordResource of(ByteString prefix) {
         RecordKind kind =
                 prefix.isEmpty() ? null : RecordKind.of(prefix.byteAt(0)).orElse(null);
         if (kind == null) {
-            // Whatever it is, only who may do everything may do this.
+            // Records of an unknown kind require the highest permission.
             return new RecordResource(AccessKind.ACCESS_KIND_ACCESS, NameSpan.ALL, true);
         }
         return switch (kind) {
@@ -51,7 +52,9 @@ record RecordResource(AccessKind kind, NameSpan names, boolean rules) {
                 kind, end < 0 ? NameSpan.prefix(prefix.substring(1)) : NameSpan.of(prefix.substring(1, end)), rules);
     }
 
-    /** Entries are named GROUP/NAME; what is of a whole group is of all that begin with GROUP/. */
+    /**
+     * Configuration entries are named GROUP/NAME. A record for a whole group covers all names with the prefix GROUP/.
+     */
     private static RecordResource grouped(ByteString prefix, boolean rules) {
         int group = end(prefix, 1);
         if (group < 0) {
@@ -69,7 +72,7 @@ record RecordResource(AccessKind kind, NameSpan names, boolean rules) {
                 rules);
     }
 
-    /** Where the part of a key ends that begins at a place; negative if it is not whole. */
+    /** The end of the key part that begins at {@code start}; negative if the part is incomplete. */
     private static int end(ByteString key, int start) {
         for (int i = start; i < key.size(); i++) {
             if (key.byteAt(i) == 0) {

@@ -9,7 +9,10 @@ import dev.store.raft.access.Demand;
 import dev.store.raft.access.NameSpan;
 import dev.store.raft.access.Rights;
 
-/** Holds requests about keys against rights before they are proposed. What ends with a lease is seen only when they are applied. */
+/**
+ * Authorizes key-value requests before they are proposed. The keys that a lease operation affects are checked only at
+ * apply.
+ */
 public final class RequestRights {
     private RequestRights() {}
 
@@ -23,12 +26,12 @@ public final class RequestRights {
         demands(rights, namespace).delete(delete);
     }
 
-    /** Fails if something in a transaction is not allowed. */
+    /** Fails if any part of a transaction is not allowed. */
     public static void demand(Rights rights, String namespace, Txn txn) {
         demands(rights, namespace).txn(txn);
     }
 
-    /** Whether whoever may see one of the keys on a lease may see this one, be it a key or a record. */
+    /** Whether the permissions allow seeing a scoped key on a lease, which may be a user key or an internal record. */
     public static boolean allowsToSee(Rights rights, ByteString scopedKey) {
         String namespace = ScopedKey.namespace(scopedKey);
         ByteString key = ScopedKey.key(scopedKey);
@@ -50,7 +53,7 @@ public final class RequestRights {
 
                     @Override
                     public void attach(long leaseId, ByteString key) {
-                        // Only the apply thread knows what is on it.
+                        // Only the apply thread knows which keys are on the lease.
                     }
                 },
                 FeatureLevel.NEWEST);

@@ -15,15 +15,19 @@ import dev.store.api.v1.ReadOptions;
 import java.util.List;
 
 /**
- * Checks requests against {@link Limits} before anything is proposed or read, and turns keys into their scoped form.
+ * Validates requests against {@link Limits} before anything is proposed or read, and converts keys to their scoped
+ * form.
  *
- * <p>Every method throws {@link StoreException} that names the offending field, its value and what was expected.
- * Transactions have a file of their own: {@link TxnRequests}.
+ * <p>Every method throws a {@link StoreException} that names the invalid field, its value and what was expected.
+ * {@link TxnRequests} validates transactions.
+ *
+ * <p>Apply also calls {@code key}, {@code range}, {@code grant} and {@code leaseId}. Their error texts can become part
+ * of the replicated state, so they must not change.
  */
 public final class Requests {
     private Requests() {}
 
-    /** The namespace meant: a valid name, {@code default} for the empty one. */
+    /** Validates a namespace name, and returns it; an empty name means {@code default}. */
     public static String namespace(String name) {
         if (name.isEmpty()) {
             return ScopedKey.DEFAULT_NAMESPACE;
@@ -31,7 +35,10 @@ public final class Requests {
         return name("namespace", name);
     }
 
-    /** A name of a namespace or member: 1 to 63 characters of a-z, 0-9 and '-', starting with a letter or digit. */
+    /**
+     * Validates the name of a namespace or member: 1 to 63 characters of a-z, 0-9 and '-', starting with a letter or
+     * digit.
+     */
     public static String name(String field, String name) {
         boolean valid = !name.isEmpty() && name.length() <= Limits.NAME_CHARACTERS && name.charAt(0) != '-';
         for (int i = 0; valid && i < name.length(); i++) {
@@ -45,12 +52,12 @@ public final class Requests {
         return name;
     }
 
-    /** A key of 1 to 4096 bytes, in its scoped form. */
+    /** Validates a user key of 1 to 4096 bytes, and returns its scoped form. */
     public static ByteString key(String namespace, ByteString key) {
         return key(Scope.user(namespace), key);
     }
 
-    /** A key of 1 to 4096 bytes, in its scoped form. */
+    /** Validates a key of 1 to 4096 bytes, and returns its scoped form. */
     static ByteString key(Scope scope, ByteString key) {
         if (key.isEmpty()) {
             throw invalid("key: empty (expected: 1 to " + Limits.KEY_BYTES + " bytes)");
@@ -59,12 +66,12 @@ public final class Requests {
         return scope.key(key);
     }
 
-    /** The keys that a selector means, in the user area of a namespace. */
+    /** Validates a selector, and returns its range in the user area of a namespace. */
     public static KeyRange range(String namespace, KeySelector keys) {
         return range(Scope.user(namespace), keys);
     }
 
-    /** The keys that a selector means. */
+    /** Validates a selector, and returns its range in a scope. */
     public static KeyRange range(Scope scope, KeySelector keys) {
         return switch (keys.getKindCase()) {
             case KEY -> KeyRange.single(key(scope, keys.getKey()));
@@ -92,7 +99,7 @@ public final class Requests {
         return new KeyRange(start, end);
     }
 
-    /** Read options. */
+    /** Validates read options. */
     public static void read(ReadOptions read) {
         nonNegative("read.at_least_revision", read.getAtLeastRevision());
         if (read.getConsistencyValue() < 0 || read.getConsistencyValue() > 1) {
@@ -100,14 +107,14 @@ public final class Requests {
         }
     }
 
-    /** A revision: 0 for the current one, or positive. */
+    /** Validates a revision, which is positive or 0 for the current one. */
     public static void revision(String field, long revision) {
         nonNegative(field, revision);
     }
 
-    /** A range on its own or within a transaction that only reads. */
+    /** Validates a range request, on its own or within a read-only transaction. */
     public static void range(Range range) {
-        // The keys are checked where they are turned into a KeyRange; the namespace does not matter here.
+        // The conversion to a KeyRange validates the keys. The namespace does not matter here.
         range(ScopedKey.DEFAULT_NAMESPACE, range.getKeys());
         between("limit", range.getLimit(), 0, Limits.PAGE_ENTRIES);
         between("max_bytes", range.getMaxBytes(), 0, Limits.PAGE_BYTES);
@@ -134,12 +141,12 @@ public final class Requests {
         }
     }
 
-    /** A put. */
+    /** Validates a put. */
     public static void put(Put put) {
         put(put, TxnRules.STORE);
     }
 
-    /** A put under the rules of a protocol. */
+    /** Validates a put under the rules of a protocol. */
     public static void put(Put put, TxnRules rules) {
         key(ScopedKey.DEFAULT_NAMESPACE, put.getKey());
         if (put.getAppendRevision()) {
@@ -179,13 +186,13 @@ public final class Requests {
         }
     }
 
-    /** A deletion. */
+    /** Validates a deletion. */
     public static void delete(Delete delete) {
         range(ScopedKey.DEFAULT_NAMESPACE, delete.getKeys());
         LockGuards.check(delete.getRequiredLocksList());
     }
 
-    /** An operation id. */
+    /** Validates an operation id. */
     public static void operation(OperationId operation) {
         if (operation.getClientId() == 0) {
             throw invalid("operation.client_id: 0 (expected: a random number other than 0)");
@@ -201,27 +208,27 @@ public final class Requests {
         }
     }
 
-    /** A revision to compact to. */
+    /** Validates the revision of a compaction. */
     public static void compact(long revision) {
         if (revision <= 0) {
             throw invalid("revision: " + revision + " (expected: greater than 0)");
         }
     }
 
-    /** A wanted time to live and lease id; the id may be 0. */
+    /** Validates the TTL and the id of a lease grant. The id may be 0. */
     public static void grant(long ttlMs, long leaseId) {
         between("ttl_ms", ttlMs, Limits.LEASE_TTL_MIN.toMillis(), Limits.LEASE_TTL_MAX.toMillis());
         nonNegative("lease_id", leaseId);
     }
 
-    /** The id of an existing lease. */
+    /** Validates the id of an existing lease. */
     public static void leaseId(long leaseId) {
         if (leaseId <= 0) {
             throw invalid("lease_id: " + leaseId + " (expected: greater than 0)");
         }
     }
 
-    /** The leases of a keepalive. */
+    /** Validates the lease ids of a keepalive. */
     public static void keepAlive(List<Long> leaseIds) {
         if (leaseIds.isEmpty() || leaseIds.size() > Limits.KEEPALIVE_LEASES) {
             throw invalid("lease_ids: " + leaseIds.size() + " (expected: 1 to " + Limits.KEEPALIVE_LEASES + ")");
@@ -229,7 +236,7 @@ public final class Requests {
         leaseIds.forEach(Requests::leaseId);
     }
 
-    /** A page of leases. */
+    /** Validates a request for a page of leases. */
     public static void leaseList(long afterLeaseId, int limit) {
         nonNegative("after_lease_id", afterLeaseId);
         between("limit", limit, 0, Limits.PAGE_ENTRIES);
@@ -254,7 +261,7 @@ public final class Requests {
         return new StoreException(ErrorCode.INVALID_ARGUMENT, message);
     }
 
-    /** Bytes for an error message: text where it is readable, with a bound on the length. */
+    /** Formats bytes for an error message, as text if they are printable, and with a limit on the length. */
     static String printable(ByteString bytes) {
         return PrintableText.of(bytes);
     }

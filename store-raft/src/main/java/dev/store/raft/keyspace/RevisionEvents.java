@@ -10,7 +10,7 @@ import java.util.List;
  */
 public record RevisionEvents(long revision, List<KeyEvent> events) {
     public RevisionEvents {
-        // These are not changed any more, and to copy them would unpack them.
+        // These events are immutable already, and copying would unpack them.
         events = events instanceof Changes ? events : List.copyOf(events);
         if (events.isEmpty()) {
             throw new IllegalArgumentException("events: none at revision " + revision + " (expected: at least one)");
@@ -18,14 +18,14 @@ public record RevisionEvents(long revision, List<KeyEvent> events) {
     }
 
     /**
-     * Whether the changes are to be handed to watchers as they are. Of a very large revision the records before the changes
-     * have no values here: who wants it reads {@linkplain History history}, which gives it in parts.
+     * Whether the events can be passed to watchers directly. In a very large revision, the previous records have no
+     * values here. Watchers then read it from the {@linkplain History history}, which returns it in parts.
      */
     public boolean isWhole() {
         return !(events instanceof Changes changes) || changes.isWhole();
     }
 
-    /** Bytes of all changes. */
+    /** The approximate size of all events in bytes. */
     public long sizeBytes() {
         long bytes = 0;
         for (KeyEvent event : events) {

@@ -6,18 +6,18 @@ import dev.store.raft.storage.RowCursor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records as they were not long ago: the newest ones, with the few changes since then taken back. Lists are read page by
- * page at the revision of the first page, while others write on; to go over the history of each key, as
- * {@link PastRecords} must, costs some twenty times as much a key.
+ * The records at a recent revision, computed by undoing the few later changes on top of the latest records. A paginated
+ * range is read at the revision of its first page while writes continue. Going through the history of each key, as
+ * {@link PastRecords} does, costs about twenty times as much per key.
  */
 final class RewoundRecords implements RecordSource {
-    /** Most revisions that are taken back. */
+    /** The maximum number of revisions to undo. */
     static final int REVISIONS = 1_000;
 
-    /** Most keys, as one revision may have changed very many. */
+    /** The maximum number of keys to undo, because one revision may have changed very many. */
     static final int KEYS = 10_000;
 
-    /** Most bytes of their values. */
+    /** The maximum size of their values. */
     private static final long BYTES = 16L << 20;
 
     private final OrderedReader reader;
@@ -28,9 +28,9 @@ final class RewoundRecords implements RecordSource {
     private @Nullable RecordSource rewound;
 
     /**
-     * Makes the records of a revision.
+     * Creates the records of a revision.
      *
-     * @param newest the records at the newest revision that the reader shows
+     * @param newest the records at the latest revision that the reader sees
      */
     RewoundRecords(OrderedReader reader, RecordSource newest, long revision, long newestRevision) {
         this.reader = reader;
@@ -65,14 +65,14 @@ final class RewoundRecords implements RecordSource {
         return records;
     }
 
-    /** Takes the changes back; false if they are too many. */
+    /** Undoes the later changes. Returns false if there are too many. */
     private boolean rewind(StagedRecords records) {
         int keys = 0;
         long bytes = 0;
         try (RowCursor rows = reader.cursor(Rows.revisionStart(revision + 1), Rows.revisionStart(newestRevision + 1))) {
             for (boolean valid = rows.first(); valid; valid = rows.next()) {
                 ByteString key = Rows.keyOfRevision(rows.key());
-                // The first change since then tells what was there; those after it do not matter.
+                // The first later change of a key names its earlier record. Further changes do not matter.
                 if (!records.isStaged(key)) {
                     long before = LoggedChange.decode(rows.value()).previousRevision();
                     KeyRecord found = before == 0 ? null : past.recordAt(key, before);

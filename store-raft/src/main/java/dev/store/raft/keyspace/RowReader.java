@@ -4,7 +4,10 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.nio.charset.StandardCharsets;
 
-/** Takes apart what {@link RowWriter} built. The array must not change afterwards: values refer to it. */
+/**
+ * Decodes a row value that {@link RowWriter} encoded. The array must not change afterwards, because decoded values
+ * refer to it.
+ */
 final class RowReader {
     private final byte[] bytes;
     private int at;

@@ -6,7 +6,7 @@ import dev.store.raft.storage.WriteImage;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Builds the value of a row: numbers as varints, bytes and text with their length before them. */
+/** Encodes the value of a row: numbers as varints, and bytes and strings with a length prefix. */
 final class RowWriter {
     private byte[] bytes;
     private int size;
@@ -53,13 +53,13 @@ final class RowWriter {
         return size == bytes.length ? bytes : Arrays.copyOf(bytes, size);
     }
 
-    /** Adds what was built to an image, as the value of a row, and begins the next one in the same buffer. */
+    /** Adds the encoded value to a write batch under a key, and resets the buffer for the next value. */
     void put(WriteImage image, byte[] key) {
         image.put(key, bytes, size);
         size = 0;
     }
 
-    /** The same for a cache. */
+    /** Adds the encoded value to a cache under a key, and resets the buffer for the next value. */
     void put(RowCache cache, byte[] key) {
         cache.put(key, bytes, size);
         size = 0;

@@ -5,22 +5,21 @@ import dev.store.raft.storage.OrderedStore;
 import java.util.Arrays;
 
 /**
- * Keys of the rows in which the keyspace is stored. This is a stored format.
+ * The key layout of the RocksDB rows that store the keyspace. This is a stored format.
  *
- * <p>The first byte names the table; each table is one interval of the order:
+ * <p>The first byte names the table, so each table is one contiguous key range:
  *
  * <ul>
- *   <li>{@code a} attachment: lease id, scoped key
+ *   <li>{@code a} lease attachment: lease id, scoped key
  *   <li>{@code c} current record: scoped key
- *   <li>{@code d} kept answer: client id, sequence
- *   <li>{@code h} history: escaped scoped key, revision descending; no value, it points to the revision log
+ *   <li>{@code d} stored result for deduplication: client id, sequence
+ *   <li>{@code h} history index: escaped scoped key, revision descending; it has no value and points to the revision
+ *       log
  *   <li>{@code l} lease: id
- *   <li>{@code m} meta: name
+ *   <li>{@code m} metadata: name
  *   <li>{@code r} revision log: revision, scoped key
  *   <li>{@code s} client session: client id
- * </ul>
- *
- * Numbers are eight bytes, big-endian, so that their order is that of the bytes.
+ * </ul> Numbers are eight bytes, big-endian, so that they sort in byte order.
  */
 final class Rows {
     static final byte[] META_STATE = {'m', 's'};
@@ -46,7 +45,7 @@ final class Rows {
         return row;
     }
 
-    /** First possible row of a revision; also the end of the revision before. */
+    /** The first possible row of a revision, which is also the end of the previous revision. */
     static byte[] revisionStart(long revision) {
         byte[] row = new byte[9];
         row[0] = OrderedStore.LOG;
@@ -62,7 +61,7 @@ final class Rows {
         return ByteString.copyFrom(revisionRow, 9, revisionRow.length - 9);
     }
 
-    /** The history row of a key at a revision: rows of one key are together, the newest first. */
+    /** The history row of a key at a revision. The rows of one key are adjacent, latest first. */
     static byte[] history(ByteString scopedKey, long revision) {
         byte[] row = escaped(scopedKey, 10);
         int at = row.length - 10;
@@ -72,12 +71,12 @@ final class Rows {
         return row;
     }
 
-    /** Where the history of keys at or after this one begins, whether or not the key itself has any. */
+    /** The lower bound for the history rows of this key and all later keys, whether or not the key has any. */
     static byte[] historyStart(ByteString scopedKey) {
         return escaped(scopedKey, 0);
     }
 
-    /** The least row after all history rows of a key. */
+    /** The smallest row key after all history rows of a key. */
     static byte[] historyEnd(ByteString scopedKey) {
         byte[] row = escaped(scopedKey, 2);
         row[row.length - 2] = 0;
@@ -138,12 +137,12 @@ final class Rows {
         return row;
     }
 
-    /** First possible row of a table; with the next letter, the end of the table. */
+    /** The first possible row of a table. With the next letter, it is the end of the table. */
     static byte[] table(char table) {
         return new byte[] {(byte) table};
     }
 
-    /** Eight-byte number after the table's letter. */
+    /** The eight-byte number after the table's letter. */
     static long number(byte[] row) {
         return getLong(row, 1);
     }
@@ -162,7 +161,7 @@ final class Rows {
         return row;
     }
 
-    /** Zero bytes become 00 ff, so that 00 00 can end a key without disturbing the order. */
+    /** Escapes zero bytes as 00 ff, so that 00 00 can terminate a key without changing the sort order. */
     private static byte[] escaped(ByteString key, int room) {
         int zeros = 0;
         for (int i = 0; i < key.size(); i++) {

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.Objects;
 
 /**
- * One area of one namespace: what the keys of a command are relative to.
+ * One area of one namespace. The keys of a command are relative to its scope.
  *
  * @param namespace a valid name, never empty
  * @param area {@link ScopedKey#USER_AREA} or {@link ScopedKey#RECORD_AREA}
@@ -18,12 +18,14 @@ public record Scope(String namespace, byte area) {
         }
     }
 
-    /** The keys that users put; an empty namespace means {@code default}. */
+    /** The scope of user keys. An empty namespace means {@code default}. */
     public static Scope user(String namespace) {
         return new Scope(named(namespace), ScopedKey.USER_AREA);
     }
 
-    /** The records of services, configuration and locks; an empty namespace means {@code default}. */
+    /**
+     * The scope of the internal records of services, configuration and locks. An empty namespace means {@code default}.
+     */
     public static Scope records(String namespace) {
         return new Scope(named(namespace), ScopedKey.RECORD_AREA);
     }
@@ -33,7 +35,7 @@ public record Scope(String namespace, byte area) {
         return prefix().concat(key);
     }
 
-    /** What all scoped keys of this scope start with. */
+    /** The prefix of all scoped keys in this scope. */
     public ByteString prefix() {
         return ScopedKey.prefix(namespace, area);
     }

@@ -4,19 +4,20 @@ import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The byte form of a key together with its namespace and area, in which everything below the edge deals.
+ * Encodes and decodes scoped keys. A scoped key is a key prefixed with its namespace and area, and is the form that the
+ * state machine and the watch hub use.
  *
- * <p>Form: {@code <namespace> 0x00 <area> <key>}. A namespace never holds a zero byte, so the keys of one area of one
- * namespace are one interval of the order of unsigned bytes, and no ordinary range can reach out of it.
+ * <p>The format is {@code <namespace> 0x00 <area> <key>}. A namespace never contains a zero byte. So the keys of one
+ * area of one namespace form one contiguous range, and no ordinary range request can reach outside it.
  */
 public final class ScopedKey {
-    /** Area of the keys that users put. */
+    /** The area of user keys. */
     public static final byte USER_AREA = 0x01;
 
-    /** Area of the records of services, configuration and locks, which ordinary ranges do not show. */
+    /** The area of the internal records of services, configuration and locks, which range requests do not show. */
     public static final byte RECORD_AREA = 0x02;
 
-    /** Namespace that is meant where none is named. */
+    /** The namespace of a request that names none. */
     public static final String DEFAULT_NAMESPACE = "default";
 
     private ScopedKey() {}
@@ -26,7 +27,7 @@ public final class ScopedKey {
         return prefix(namespace, USER_AREA).concat(key);
     }
 
-    /** What all scoped keys of one area of a namespace start with. */
+    /** The prefix of all scoped keys in one area of a namespace. */
     public static ByteString prefix(String namespace, byte area) {
         String name = namespace.isEmpty() ? DEFAULT_NAMESPACE : namespace;
         byte[] bytes = new byte[name.length() + 2];

@@ -18,17 +18,22 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory that makes repeated operations answer as the first one did (RIFL, SOSP 2015; Raft dissertation, 6.3).
+ * The client sessions that make retries idempotent: a repeated operation gets the result of the first one (RIFL, SOSP
+ * 2015; Raft dissertation, section 6.3).
  *
- * <p>For each client: the answers of its recent operations, as rows, and a session that says which sequence numbers can
- * have answers at all. Sessions that were not used for {@link Limits#OPERATION_MEMORY} by the replicated clock are
- * forgotten with their answers. Only the apply thread comes here, so all replicas forget at the same entry.
+ * <p>For each client, the table stores the results of its recent operations as rows, and a session with the range of
+ * sequence numbers that can have results. A session that is unused for {@link Limits#OPERATION_MEMORY} by the
+ * replicated clock expires with its results. Only the apply thread uses this table, so all replicas expire a session at
+ * the same entry.
  */
 final class SessionTable {
-    /** Most clients remembered at once; more are refused, because forgetting early would break the promise. */
+    /**
+     * The maximum number of sessions. Further clients are refused, because evicting a session early would break
+     * exactly-once semantics.
+     */
     static final int MAX_SESSIONS = 200_000;
 
-    /** Sessions forgotten in one batch at the most, so that no batch takes long. */
+    /** The maximum number of sessions that one batch expires, so that no batch takes long. */
     private static final int MAX_EXPIRED_PER_BATCH = 256;
 
     private static final long MEMORY_MINUTES = Limits.OPERATION_MEMORY.toMinutes();
@@ -42,16 +47,16 @@ final class SessionTable {
     private final TreeMap<ByteString, byte[]> answersOfBatch =
             new TreeMap<>(ByteString.unsignedLexicographicalComparator());
     private final TreeSet<Long> changedOfBatch = new TreeSet<>();
-    /** Answers of the batch with the texts of their errors, which are no part of what members compare. */
+    /** The batch's failed results including their error texts, which are excluded from the state hash. */
     private final TreeMap<ByteString, byte[]> textsOfBatch =
             new TreeMap<>(ByteString.unsignedLexicographicalComparator());
 
     /**
-     * What is known of a client.
+     * The deduplication state of one client.
      *
-     * @param floor operations below this number are answered and forgotten
-     * @param highest greatest sequence number seen
-     * @param usedMinute minute, by the replicated clock, of the last operation
+     * @param floor the results of operations below this sequence number are discarded
+     * @param highest the highest sequence number seen
+     * @param usedMinute the minute of the last operation, by the replicated clock
      * @param owner the caller that the client id belongs to; null if it has no owner
      */
     private record Session(
@@ -92,10 +97,10 @@ final class SessionTable {
     }
 
     /**
-     * The answer that the operation got before, or null if it is new.
+     * The stored result of an operation, or null if the operation is new.
      *
-     * @throws StoreException {@code STALE_OPERATION} if its answer is forgotten, {@code ALREADY_APPLIED} if the answer was
-     *     too large, {@code OVERLOADED} if too many clients are remembered
+     * @throws StoreException {@code STALE_OPERATION} if its result was discarded, {@code ALREADY_APPLIED} if the result
+     *     was too large to store, {@code OVERLOADED} if there are too many sessions
      */
     @Nullable
     CommandResult answer(OperationId operation, OrderedReader reader) {
@@ -130,9 +135,9 @@ final class SessionTable {
     }
 
     /**
-     * Keeps the answer of a new operation and forgets those that the client has acknowledged.
+     * Stores the result of a new operation, and discards the results that the client has acknowledged.
      *
-     * @param comparesTexts whether the text of an error is a part of what members compare, see {@link FeatureLevel}
+     * @param comparesTexts whether error texts are included in the state hash, see {@link FeatureLevel}
      */
     void keep(OperationClaim claim, CommandResult answer, long clockMs, WriteImage image, boolean comparesTexts) {
         OperationId operation = claim.operation();
@@ -163,7 +168,7 @@ final class SessionTable {
         changedOfBatch.add(client);
     }
 
-    /** Ends a batch: writes the sessions that changed and forgets those that are too old. */
+    /** Finishes a batch: writes the sessions that changed, and deletes the expired ones. */
     void endBatch(long clockMs, WriteImage image) {
         for (long client : changedOfBatch) {
             Session session = java.util.Objects.requireNonNull(sessions.get(client));
@@ -188,8 +193,8 @@ final class SessionTable {
     }
 
     /**
-     * Writes the texts of errors, after the rows of the batch were compared: versions may differ in their words, and a
-     * repeated operation still gets the answer of the first.
+     * Writes the error texts after the batch's rows were hashed. Versions may then word an error differently, and a
+     * retry still gets the same result as the first attempt.
      */
     void writeTexts(WriteImage image) {
         textsOfBatch.forEach((row, answer) -> image.put(row.toByteArray(), answer));
@@ -238,7 +243,7 @@ final class SessionTable {
         try {
             return CommandResult.parseFrom(reader.bytes());
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("kept answer: " + e.getMessage(), e);
+            throw new IllegalStateException("cannot parse a stored result: " + e.getMessage(), e);
         }
     }
 }

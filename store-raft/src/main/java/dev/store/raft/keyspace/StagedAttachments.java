@@ -9,13 +9,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Which keys may be on which lease, with the changes of an entry that are not written yet. */
+/** Tracks which keys are attached to which lease, including the unwritten changes of the current entry. */
 final class StagedAttachments {
     private final OrderedReader reader;
     private final WriteImage image;
     /**
-     * For each lease, keys that this entry attached to it. Those that it detached are not noted, as one deletion may detach
-     * very many: the record of a key tells which lease it is on.
+     * The keys that this entry attached to each lease. Detached keys are not tracked, because one deletion may detach
+     * very many. The record of a key says which lease it is really on.
      */
     private final Map<Long, TreeSet<ByteString>> staged = new TreeMap<>();
 
@@ -24,7 +24,7 @@ final class StagedAttachments {
         this.image = image;
     }
 
-    /** Notes that a key went from one lease to another; 0 stands for none. */
+    /** Records that a key moved from one lease to another; 0 means no lease. */
     void change(ByteString key, long from, long to) {
         if (from == to) {
             return;
@@ -39,7 +39,7 @@ final class StagedAttachments {
         }
     }
 
-    /** Keys that are on a lease, in order, and perhaps some that were. */
+    /** The keys attached to a lease, in order. The list may include keys that this entry has detached. */
     List<ByteString> keys(long leaseId) {
         List<ByteString> stored = LeaseTable.keys(reader, leaseId);
         Set<ByteString> attached = staged.getOrDefault(leaseId, new TreeSet<>());

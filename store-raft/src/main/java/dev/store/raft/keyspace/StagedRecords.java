@@ -12,16 +12,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records with changes laid over them that are not written yet; an empty change is a deletion. What a deletion of a range has
- * taken away is kept as the range, however many keys it has.
+ * An overlay of unwritten changes on top of other records. An empty change is a deletion. A range deletion is stored as
+ * the range, however many keys it covers.
  */
 final class StagedRecords implements RecordSource {
     private final RecordSource base;
-    /** What is left of the base; changes lie over it. */
+    /** The ranges deleted from the base. The staged changes take precedence over them. */
     private final DeletedRanges deleted = new DeletedRanges();
 
     private final Map<HashedKey, Optional<KeyRecord>> staged = new LinkedHashMap<>();
-    /** The same in order, once somebody goes over a range: puts and gets of single keys, which are most, need no order. */
+    /**
+     * The staged changes in key order. It is built on the first range scan, because most operations are single-key puts
+     * and gets.
+     */
     private @Nullable TreeMap<ByteString, Optional<KeyRecord>> ordered;
 
     StagedRecords(RecordSource base) {
@@ -36,7 +39,7 @@ final class StagedRecords implements RecordSource {
         }
     }
 
-    /** Deletes all records of a range, those that were staged too. */
+    /** Deletes all records in a range, including staged ones. */
     void stageDeletion(KeyRange range) {
         List<ByteString> gone = List.copyOf(changes(range).keySet());
         for (ByteString key : gone) {
@@ -46,7 +49,7 @@ final class StagedRecords implements RecordSource {
         deleted.add(range);
     }
 
-    /** Lays the changes of others over these, which were made with these as their base. */
+    /** Merges in the changes of a later overlay whose base is this one. */
     void stageAll(StagedRecords later) {
         later.deleted.forEach(this::stageDeletion);
         later.staged.forEach((key, change) -> {
@@ -111,7 +114,7 @@ final class StagedRecords implements RecordSource {
         return count;
     }
 
-    /** Merges two ordered sequences; where both have a key, the change wins. */
+    /** Merges the base records and the changes in key order. If both have a key, the change wins. */
     private static final class Cursor implements KeyspaceView.KeyCursor {
         private final KeyspaceView.KeyCursor rows;
         private final Iterator<Map.Entry<ByteString, Optional<KeyRecord>>> changes;

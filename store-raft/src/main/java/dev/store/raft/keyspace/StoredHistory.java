@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the revision log. */
+/** The {@link History} implementation, which reads the revision log in the storage. */
 final class StoredHistory implements History {
     private final OrderedStore store;
     private final Supplier<MetaState> published;

@@ -16,9 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** The keyspace in an {@link OrderedStore}. */
+/**
+ * The {@link Keyspace} implementation on an {@link OrderedStore}. It applies each log entry as one atomic write, and
+ * then notifies the listeners.
+ */
 public final class StoredKeyspace implements Keyspace {
-    /** Memory for records that were used last, where nothing else is said. */
+    /** The default size of the cache of recently used records. */
     private static final long DEFAULT_CACHE_BYTES = 32L << 20;
 
     private final OrderedStore store;
@@ -34,13 +37,16 @@ public final class StoredKeyspace implements Keyspace {
     private final RecentHashes hashes;
     private final CountedKeys counted;
     private final WriteImage image = new WriteImage();
-    /** What readers may know of; changed by the apply thread after the storage has it. */
+    /** The state that is visible to readers. The apply thread updates it after the storage write. */
     private volatile MetaState published;
-    /** Published before it. */
+    /** Updated before {@link #published}. */
     private volatile ClusterIncarnation incarnation;
-    /** The highest {@link FeatureLevel} that an entry has named. */
+    /** The highest {@link FeatureLevel} of any applied entry. */
     private volatile int featureLevel;
-    /** Odd while an entry is written to the storage and not published yet; changed by the apply thread only. */
+    /**
+     * A sequence lock: odd while an entry is being written to the storage and is not yet published. Only the apply
+     * thread changes it.
+     */
     private volatile long writes;
 
     private StoredKeyspace(OrderedStore store, Observers observers, long cacheBytes) {
@@ -66,13 +72,13 @@ public final class StoredKeyspace implements Keyspace {
     }
 
     /**
-     * Who is told what, and who does the work in the background.
+     * The listeners of a keyspace, and its background executor.
      *
-     * @param applied is told of every change
-     * @param leases is told of every change of a lease
-     * @param background removes forgotten history
-     * @param onFailure is told when that fails; the process must then stop
-     * @param entries is told which entry is being applied
+     * @param applied receives every change
+     * @param leases receives every change of a lease
+     * @param background runs the physical compaction
+     * @param onFailure is called if the physical compaction fails; the process must then exit
+     * @param entries is called around the application of each entry
      */
     public record Observers(
             AppliedListener applied,
@@ -87,7 +93,7 @@ public final class StoredKeyspace implements Keyspace {
     }
 
     /**
-     * Opens the keyspace in a store, which it closes when it is closed.
+     * Opens the keyspace in a store. Closing the keyspace closes the store.
      *
      * @throws IllegalStateException if the rows were written by a newer version
      */
@@ -96,9 +102,9 @@ public final class StoredKeyspace implements Keyspace {
     }
 
     /**
-     * Opens the keyspace in a store, which it closes when it is closed.
+     * Opens the keyspace in a store. Closing the keyspace closes the store.
      *
-     * @param cacheBytes memory for records that were used last
+     * @param cacheBytes the size of the cache of recently used records
      * @throws IllegalStateException if the rows were written by a newer version
      */
     public static StoredKeyspace open(OrderedStore store, Observers observers, long cacheBytes) {
@@ -143,7 +149,7 @@ public final class StoredKeyspace implements Keyspace {
         BatchApplier.Tables tables = new BatchApplier.Tables(leases, sessions, access);
         BatchApplier applier = new BatchApplier(stamped, stamp, store.latest(), newest, tables, image);
         List<CommandResult> results = applier.apply(commands);
-        // The hash covers the very rows that are written, so whatever makes two replicas differ shows in it.
+        // The hash covers exactly the rows that are written, so any difference between two replicas shows in it.
         long hash = Hashes.mix(Hashes.mix(before.hash(), position.index()), image.checksum());
         sessions.writeTexts(image);
         MetaState after = new MetaState(
@@ -159,7 +165,7 @@ public final class StoredKeyspace implements Keyspace {
         newest.written(applier.revisions());
         counted.applied(position.index(), applier.revisions());
         featureLevel = Math.max(featureLevel, level);
-        // First, so that who sees a revision knows the cluster that gave it.
+        // Set first, so that a reader that sees a revision also sees the incarnation that issued it.
         incarnation = begun;
         published = after;
         endWrite();
@@ -232,7 +238,7 @@ public final class StoredKeyspace implements Keyspace {
         return featureLevel;
     }
 
-    /** Is changed before readers are shown the revision that changed it, so nobody sees something by an older right. */
+    /** The table is updated before its revision is published, so no reader sees new data under outdated permissions. */
     @Override
     public AccessTable access() {
         return access.table();
@@ -254,11 +260,15 @@ public final class StoredKeyspace implements Keyspace {
     }
 
     /**
-     * Without pinning anything. The revision is read first and the record after it, so the record is at least as new as
-     * the revision. If it was changed at or before that revision, then it was not changed between it and the moment of
-     * reading: it is the record at that revision. A record that is not there says nothing of when it went, so then no
-     * entry must have been written meanwhile. Where neither holds a view decides, and also while an entry is being
-     * written: views may show it already, and who saw it in one must not be shown an older revision here.
+     * Reads the latest record without opening a snapshot.
+     *
+     * <p>The revision is read first and the record second, so the record is at least as new as the revision. If the
+     * record was last modified at or before that revision, it did not change between that revision and the read. It is
+     * therefore the record at that revision. A missing record does not show when it was deleted, so that result is
+     * valid only if no entry was written meanwhile.
+     *
+     * <p>In all other cases this falls back to a view. It also does so while an entry is being written: views may
+     * already show that entry, and a client that saw it there must not get an older revision here.
      */
     @Override
     public Newest newest(ByteString scopedKey) {

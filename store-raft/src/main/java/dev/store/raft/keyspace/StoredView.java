@@ -19,13 +19,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/** A view on a pinned state of the storage; its revision is read from that state too, so both always agree. */
+/**
+ * A {@link KeyspaceView} on a snapshot of the storage. Its revision is read from the same snapshot, so the two always
+ * agree.
+ */
 final class StoredView implements KeyspaceView {
     private final OrderedReader reader;
     private final CountedKeys counted;
     private final MetaState meta;
 
-    /** Takes over the reader: closes it even if no view comes of it. */
+    /** Takes ownership of the reader, and closes it if the constructor fails. */
     StoredView(OrderedReader reader, CountedKeys counted) {
         this.reader = reader;
         this.counted = counted;
@@ -137,7 +140,7 @@ final class StoredView implements KeyspaceView {
                 null);
     }
 
-    /** Lets a transaction read only; that it does no more was checked before. */
+    /** The effects of a read-only transaction. Validation has already ensured that it does not write. */
     private final class ReadOnly implements TxnEvaluator.Effects {
         private final Scope scope;
 
@@ -157,12 +160,12 @@ final class StoredView implements KeyspaceView {
 
         @Override
         public PutResult put(Put put) {
-            throw new IllegalStateException("put in a transaction that reads");
+            throw new IllegalStateException("put in a read-only transaction");
         }
 
         @Override
         public DeleteResult delete(Delete delete) {
-            throw new IllegalStateException("delete in a transaction that reads");
+            throw new IllegalStateException("delete in a read-only transaction");
         }
 
         @Override

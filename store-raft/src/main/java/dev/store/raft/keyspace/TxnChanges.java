@@ -7,12 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
-/** What a list of operations may change, whatever its nested transactions decide; refuses a second change of a key. */
+/**
+ * The keys that a list of operations may change, on any branch of its nested transactions. It rejects a second change
+ * of the same key.
+ */
 final class TxnChanges {
     private static final ByteString FIRST_NUMBER = ByteString.copyFrom(new byte[Long.BYTES]);
 
     private final TreeSet<ByteString> puts = new TreeSet<>(ByteString.unsignedLexicographicalComparator());
-    /** What puts with an appended revision start with: the number is not known, but the same for all of them. */
+    /**
+     * The key prefixes of puts with an appended revision. The revision is not known yet, but is the same for all of
+     * them.
+     */
     private final TreeSet<ByteString> sequences = new TreeSet<>(ByteString.unsignedLexicographicalComparator());
 
     private final List<KeyRange> deletes = new ArrayList<>();
@@ -40,7 +46,7 @@ final class TxnChanges {
         deletes.add(range);
     }
 
-    /** The two branches of a nested transaction may overlap each other, but not what stands around it. */
+    /** The two branches of a nested transaction may overlap each other, but not the enclosing operations. */
     void addNested(TxnChanges then, TxnChanges otherwise) {
         for (TxnChanges branch : List.of(then, otherwise)) {
             branch.puts.forEach(this::refuseIfChanged);
@@ -73,7 +79,7 @@ final class TxnChanges {
         }
     }
 
-    /** Where a key lies that is a prefix and a number. */
+    /** The range that contains every key made of this prefix and a number. */
     private static KeyRange numbered(ByteString prefix) {
         return new KeyRange(prefix.concat(FIRST_NUMBER), KeyRange.successor(prefix));
     }

@@ -16,7 +16,7 @@ import dev.store.api.v1.TxnOpResult;
 import dev.store.api.v1.TxnResult;
 import java.util.List;
 
-/** Evaluates a transaction: compares, then one branch in order. */
+/** Evaluates a transaction: first its compares, and then the operations of one branch in order. */
 final class TxnEvaluator {
     private final Effects effects;
     private final int maxResultBytes;
@@ -27,7 +27,7 @@ final class TxnEvaluator {
         this.effects = effects;
     }
 
-    /** What a transaction may do to the state, and how it sees it. */
+    /** The reads and writes that a transaction can perform on the state. */
     interface Effects {
         /** Fails if one of the locks is not held. */
         void demand(List<LockGuard> locks);

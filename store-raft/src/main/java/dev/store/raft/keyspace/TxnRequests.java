@@ -10,7 +10,7 @@ import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
 import java.util.List;
 
-/** Checks transactions: sizes, nesting, and that no branch changes a key twice. */
+/** Validates transactions: their size and nesting depth, and that no branch changes a key twice. */
 public final class TxnRequests {
     private final TxnRules rules;
     private final boolean writes;
@@ -23,20 +23,23 @@ public final class TxnRequests {
     }
 
     /**
-     * Checks a transaction as a whole, before any of it is applied.
+     * Validates a whole transaction before it is proposed or read.
      *
-     * @return whether it has a put or delete on any path; if not, it is a read
+     * @return whether it has a put or delete on any path; if not, it is read-only
      */
     public static boolean check(Txn txn) {
         return check(txn, TxnRules.STORE);
     }
 
-    /** The same with another limit of operations, for an adapter that needs several operations for each of its client's. */
+    /**
+     * Validates a transaction with another limit on operations, for an adapter that needs several operations for each
+     * of its client's.
+     */
     public static boolean check(Txn txn, int maxOperations) {
         return check(txn, TxnRules.STORE, maxOperations);
     }
 
-    /** The same under the rules of a protocol. */
+    /** Validates a transaction under the rules of a protocol. */
     public static boolean check(Txn txn, TxnRules rules) {
         return check(txn, rules, Limits.TXN_OPERATIONS);
     }
@@ -102,8 +105,8 @@ public final class TxnRequests {
         if (!range.getContinuation().isEmpty()) {
             throw Requests.invalid("continuation: set (expected: empty within a transaction)");
         }
-        // A read of the past inside a write once made etcd's replicas differ (fixed in 3.7): what is compacted when the
-        // entry is applied need not be what was compacted when it was proposed.
+        // Reading a past revision inside a write once made etcd's replicas diverge (fixed in 3.7). The compaction
+        // revision at apply may differ from the one when the entry was proposed.
         if (writes && range.getRevision() != 0) {
             throw Requests.invalid(
                     "revision: " + range.getRevision() + " (expected: 0 within a transaction that writes)");

@@ -23,7 +23,9 @@ public enum TxnRules {
         this.resultBytes = resultBytes;
     }
 
-    /** Members that do not know the level ignore the command's flag, so all members must ignore it below that level. */
+    /**
+     * Members that do not support the level ignore the command's flag, so all members must ignore it below that level.
+     */
     static TxnRules of(Command command, int featureLevel) {
         return command.getEtcdRules() && featureLevel >= FeatureLevel.ADAPTER_PARITY ? ETCD : STORE;
     }

@@ -21,45 +21,50 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the time of leases while this member leads.
+ * Tracks lease deadlines while this member is the leader, like etcd's lessor.
  *
- * <p>Why a lease never ends early:
+ * <p>A lease never expires early, for three reasons:
  *
  * <ul>
- *   <li>Under one leader, {@code ExpireLeases} is proposed only past the deadline in memory. From then on the lease is
- *       <em>contested</em>: a keepalive is acknowledged only after a {@code RenewLeases}, which either comes first in the
- *       log and makes the expiry name an outdated epoch, or finds the lease gone. A keepalive that began before the
- *       deadline holds the expiry back until it has ended.
- *   <li>Across a change of leader, a lease that was kept alive gets its full time from the moment at which the new leader
- *       starts, which is later than the proof of leadership behind any acknowledgement of the old one. A lease whose
- *       deadline is written down keeps what is left of it by the lease clock, which runs only while somebody leads.
- *   <li>Commands and stamps carry the term in which they were made, and do nothing in an entry of another one: what a
- *       leader proposed before it was deposed cannot end a lease that it renews after it was elected again.
+ *   <li>Under one leader, {@code ExpireLeases} is proposed only after the in-memory deadline. From then on the lease is
+ *       <em>contested</em>: a keepalive is acknowledged only after a {@code RenewLeases} is applied. That command
+ *       either precedes the expiry in the log, so that the expiry names an outdated epoch, or it finds the lease gone.
+ *       A keepalive that began before the deadline holds back the expiry until it has finished.
+ *   <li>Across a leader change, a lease that was kept alive gets its full TTL from the moment the new leader starts.
+ *       That moment is later than the leadership confirmation behind any keepalive that the old leader acknowledged. A
+ *       lease with a checkpointed deadline keeps its remaining time by the lease clock, which advances only while there
+ *       is a leader.
+ *   <li>Commands and clock stamps carry the term in which they were created, and have no effect in an entry of another
+ *       term. So an expiry that a leader proposed before it was deposed cannot remove a lease that it renews after it
+ *       is elected again.
  * </ul>
  */
 public final class LeaderLeaseKeeper implements LeaseKeeper {
-    /** Who notes in the log how leases stand, and ends them. */
+    /** The internal caller that proposes lease renewals, checkpoints and expiries. */
     public static final Caller JOB = Caller.job("lease");
 
     private static final int LEASES_PER_COMMAND = 1_000;
     private static final int KEYS_PER_COMMAND = 10_000;
     private static final int COMMANDS_PER_TURN = 32;
-    /** While leases with this many keys are ending, no other is ended: one entry of the log must not delete all of them. */
+    /**
+     * While leases with this many keys in total are expiring, no further expiry is proposed, so that one log entry does
+     * not delete too many keys.
+     */
     private static final int KEYS_ENDING = 10_000;
 
-    // How long a keepalive that was begun holds back what would end the lease; an expiry is late by at most this.
+    // The longest time that a keepalive in flight holds back an expiry. An expiry is delayed by at most this much.
     private static final long HOLD_NANOS = Duration.ofSeconds(5).toNanos();
     private static final long LOOK_AGAIN_NANOS = Duration.ofMillis(50).toNanos();
-    // A proposal that was neither applied nor reported as failed is made again after this time.
+    // A proposal that was neither applied nor reported as failed is repeated after this time.
     private static final long PROPOSE_AGAIN_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final LongSupplier nanoClock;
     private final long originNanos;
 
-    // All guarded by this; every method is short.
+    // All guarded by this. Every method is short.
     private final Map<Long, TimedLease> leases = new HashMap<>();
     private final TreeSet<TimedLease> turns = new TreeSet<>(TimedLease.BY_TURN);
-    /** Keys of the leases whose end is proposed. */
+    /** The number of keys on each lease whose expiry has been proposed. */
     private final Map<Long, Integer> ending = new HashMap<>();
 
     private int keysEnding;
@@ -95,8 +100,8 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
 
     @Override
     public synchronized long leaseTimeMs() {
-        // A follower must not stamp what it counted while it led: nobody may have heard of that time, and leases that
-        // another leader granted since are measured from an earlier one.
+        // A follower must not use the time that it counted as the leader. That time may never have been replicated, and
+        // leases that another leader has granted since are measured from an earlier time.
         return leading ? leaseTimeMs(now()) : baseMs;
     }
 
@@ -155,7 +160,7 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
             }
             lease.endRenewal();
             if (lease.needsRenewal()) {
-                // The keepalive took so long that something was proposed against the lease meanwhile.
+                // The keepalive took so long that an expiry or a checkpoint was proposed for the lease meanwhile.
                 contested = id;
             } else {
                 lease.renewedAt(renewal.atNanos());
@@ -165,7 +170,7 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
         if (contested != 0) {
             throw new StoreException(
                     ErrorCode.OUTCOME_UNKNOWN,
-                    "lease " + contested + " may be ending: its keepalive took too long (expected: sent again)");
+                    "lease " + contested + " may be expiring because its keepalive took too long; send the keepalive again");
         }
         return granted;
     }
@@ -230,7 +235,7 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
         for (LeaseDeadline deadline : named) {
             TimedLease lease = leases.get(deadline.getLeaseId());
             if (lease != null && lease.state().epoch() == deadline.getEpoch()) {
-                // It may be applied all the same: the lease stays contested.
+                // The command may still be applied, so the lease stays contested.
                 lease.proposalFailed();
                 settled(lease.state().id());
                 schedule(lease, nextTurn(lease, now));
@@ -244,7 +249,7 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
         keysEnding += lease.state().attachedKeys();
     }
 
-    /** The lease has ended, or lives on. */
+    /** Stops counting a lease as expiring, because it is gone or stays alive. */
     private void settled(long leaseId) {
         Integer keys = ending.remove(leaseId);
         keysEnding -= keys == null ? 0 : keys;
@@ -259,7 +264,10 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
         return lease.deadlineNanos() <= now && endMs(lease) <= leaseTimeMs(now);
     }
 
-    /** The lease clock at which the lease may be ended: what is written down is never later than what is in memory. */
+    /**
+     * The lease clock time at which the lease may expire. The replicated deadline is never later than the in-memory
+     * one.
+     */
     private long endMs(TimedLease lease) {
         return Math.max(ceilMs(lease.deadlineNanos()), lease.state().deadlineMs());
     }
@@ -270,7 +278,7 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
         }
         long over = Math.max(lease.deadlineNanos(), baseNanos + MILLISECONDS.toNanos(endMs(lease) - baseMs));
         long wanted = Math.min(lease.checkpointNanos(), over);
-        // In the past while a keepalive is under way, or just after a proposal failed.
+        // The time is in the past while a keepalive is in flight, or just after a proposal failed.
         return wanted > now ? wanted : now + LOOK_AGAIN_NANOS;
     }
 
@@ -300,11 +308,11 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
 
     private void requireLeading(long inTerm) {
         if (!leading || term != inTerm) {
-            throw new StoreException(ErrorCode.NO_LEADER, "this member does not lead any more (expected: the leader)");
+            throw new StoreException(ErrorCode.NO_LEADER, "this member is no longer the leader (expected: the leader)");
         }
     }
 
-    /** Time since the keeper was made: unlike the clock itself it never wraps, so that times can be compared. */
+    /** The time since this keeper was created. Unlike the clock itself it never wraps, so times can be compared. */
     private long now() {
         return nanoClock.getAsLong() - originNanos;
     }
@@ -313,12 +321,12 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
         return baseMs + (now - baseNanos) / 1_000_000;
     }
 
-    /** The first reading of the lease clock that is not before a time. */
+    /** Converts a time to the lease clock, rounding up. */
     private long ceilMs(long nanos) {
         return baseMs + Math.floorDiv(nanos - baseNanos + 999_999, 1_000_000L);
     }
 
-    /** Commands in the making, one line for each namespace and kind. */
+    /** Collects due leases into commands, with one open batch for each namespace and kind of command. */
     private static final class DueCommands {
         private final Map<String, Line> expiries = new HashMap<>();
         private final Map<String, Line> checkpoints = new HashMap<>();

@@ -6,79 +6,86 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The leader's time keeping: which leases live, until when, and what must be proposed.
+ * Tracks lease deadlines on the leader, and decides which lease commands must be proposed.
  *
- * <p>Only a leader keeps time. Deadlines live in memory and are moved by keepalives without log entries. Three kinds of
- * command go to the log: {@code RenewLeases} before the first keepalive after a grant or checkpoint is acknowledged,
- * {@code CheckpointLeases} for leases whose owner went silent, {@code ExpireLeases} for those whose time has passed.
- * All time is monotonic; the wall clock is never asked. Safe for use by many threads; nothing blocks.
+ * <p>Only the leader tracks time. Deadlines are in memory, and keepalives extend them without log entries. Three
+ * commands go through the log. {@code RenewLeases} precedes the acknowledgement of the first keepalive after a grant or
+ * a checkpoint. {@code CheckpointLeases} records the deadlines of leases whose owners have stopped renewing.
+ * {@code ExpireLeases} removes leases whose deadlines have passed.
+ *
+ * <p>All times are monotonic; the wall clock is never used. Thread-safe, and no method blocks.
  */
 public interface LeaseKeeper extends LeaseObserver {
     /**
-     * This member has become a leader that has applied all entries of earlier terms.
+     * Starts tracking, because this member has become the leader and has applied all entries of earlier terms.
      *
      * @param term the new term
-     * @param leaseTimeMs lease clock reached by the replicated state
+     * @param leaseTimeMs the lease clock of the replicated state
      * @param leases all leases
      */
     void lead(long term, long leaseTimeMs, Collection<LeaseState> leases);
 
-    /** This member leads no more: forgets all deadlines. */
+    /** Discards all deadlines, because this member is no longer the leader. */
     void follow();
 
     /**
-     * The lease clock now, to stamp proposals with. On a leader never behind what was replicated when it started to lead;
-     * on a follower it stands still.
+     * The current lease clock, for stamping proposals. On a leader it is never behind the replicated value at the start
+     * of its term. On a follower it does not advance.
      */
     long leaseTimeMs();
 
     /**
-     * First step of a keepalive, when the request comes in: notes the time and tells what must happen before the
-     * acknowledgement.
+     * The first step of a keepalive, when the request arrives. It records the time, and returns what must happen before
+     * the acknowledgement.
      *
-     * @throws dev.store.api.error.StoreException with {@code NO_LEADER} if this member does not lead
+     * @throws dev.store.api.error.StoreException with {@code NO_LEADER} if this member is not the leader
      */
     Renewal begin(String namespace, List<Long> leaseIds);
 
     /**
-     * Last step of a keepalive, after this member has proved that it led after {@link #begin} and after the renewal's
-     * command, if any, was applied: moves the deadlines to the time of {@code begin} plus time to live.
+     * The last step of a keepalive: sets each deadline to the time of {@code begin} plus the TTL. Call it after this
+     * member has confirmed its leadership following {@link #begin}, and after the renewal's command, if any, was
+     * applied.
      *
-     * @return granted time to live for each lease in order, 0 for those that do not exist (any more)
-     * @throws dev.store.api.error.StoreException with {@code NO_LEADER} if this member has not led without a break since
-     *     {@link #begin}; with {@code OUTCOME_UNKNOWN} if the keepalive took so long that one of the leases may be ending
-     *     (nothing is acknowledged then: it must be sent again)
+     * @return the granted TTL of each lease in order; 0 for a lease that does not exist
+     * @throws dev.store.api.error.StoreException with {@code NO_LEADER} if this member has not been the leader
+     *     continuously since {@link #begin}; with {@code OUTCOME_UNKNOWN} if the keepalive took so long that one of the
+     *     leases may be expiring (nothing is acknowledged then, and the client must retry)
      */
     List<Long> complete(Renewal renewal);
 
     /**
-     * A keepalive will not be completed, because its proof or its command failed. Without this call the leases are held
-     * for five seconds longer.
+     * Abandons a keepalive whose leadership confirmation or command failed. Without this call, expiry of its leases is
+     * held back for five seconds.
      */
     void abandon(Renewal renewal);
 
-    /** Remaining time of a lease in ms, at least 0; -1 if there is no such lease or this member does not lead. */
+    /**
+     * The remaining TTL of a lease in ms, at least 0; -1 if there is no such lease or this member is not the leader.
+     */
     long remainingMs(long leaseId);
 
-    /** Returns the commands that are due now, each once per need. A leader calls this every 50 ms while a lease is nearly due. */
+    /**
+     * Returns the commands that are due now, without repeating pending ones. A leader calls this every 50 ms while a
+     * lease is nearly due.
+     */
     List<Command> due();
 
     /** Whether {@link #due} may have a command within this time, for the leases that exist now. False on a follower. */
     boolean isDueWithin(Duration time);
 
-    /**
-     * A proposal of {@link #due} ended without being applied, or with an unknown outcome: what it was for is due again.
-     */
+    /** Reports that a command from {@link #due} failed or has an unknown outcome, so that its leases are due again. */
     void failed(Command command);
 
     /**
-     * A keepalive under way.
+     * A keepalive in flight.
      *
-     * @param namespace namespace of the leases
-     * @param leaseIds leases in the order of the request
-     * @param atNanos monotonic time at which it came in
-     * @param term term under which it came in
-     * @param toRenew leases for which a {@code RenewLeases} command must be applied first; empty for most keepalives
+     * @param namespace the namespace of the leases
+     * @param leaseIds the leases, in the order of the request
+     * @param atNanos the monotonic time at which it arrived
+     * @param term the term in which it arrived
+     * @param toRenew the leases for which a {@code RenewLeases} command must be applied first; empty for most
+     *     keepalives
      */
     record Renewal(String namespace, List<Long> leaseIds, long atNanos, long term, List<Long> toRenew) {
         public Renewal {

@@ -1,6 +1,8 @@
 package dev.store.raft.lease;
 
-/** Is told of replicated changes of leases, on the apply thread, after they became visible: it must return at once. */
+/**
+ * Receives replicated changes of leases on the apply thread, after they have become visible. It must return at once.
+ */
 public interface LeaseObserver {
     /** An observer that does nothing. */
     LeaseObserver NONE = new LeaseObserver() {
@@ -14,6 +16,6 @@ public interface LeaseObserver {
     /** A lease was granted or its replicated state changed. */
     void changed(LeaseState lease);
 
-    /** A lease has ended. */
+    /** A lease was revoked or has expired. */
     void ended(long leaseId);
 }

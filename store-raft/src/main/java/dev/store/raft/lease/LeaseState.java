@@ -5,18 +5,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is replicated of a lease.
+ * The replicated state of a lease.
  *
  * @param id its id, greater than 0
- * @param namespace namespace whose keys may be attached
- * @param ttlMs granted time to live
- * @param grantedAtMs leader's wall time of the grant, ms since 1970
- * @param deadlineMs deadline on the lease clock, as last written down
- * @param epoch rises with every replicated change of the lease, and is never given twice, also not to a later lease of
- *     the same id; an expiry names the one it saw
- * @param keptAlive the owner has kept it alive since the deadline was written down: the deadline is then not the truth,
- *     and a new leader gives the lease its full time to live from the moment it starts to lead
- * @param attachedKeys how many keys are attached
+ * @param namespace the namespace whose keys may be attached
+ * @param ttlMs the granted TTL
+ * @param grantedAtMs the leader's wall-clock time of the grant, in ms since 1970
+ * @param deadlineMs the last replicated deadline, on the lease clock
+ * @param epoch a version that rises with every replicated change of the lease. It is never reused, even by a later
+ *     lease with the same id. An expiry names the epoch that it saw
+ * @param keptAlive whether the owner has renewed the lease since the deadline was replicated. That deadline is then
+ *     outdated, and a new leader gives the lease its full TTL from the start of its leadership
+ * @param attachedKeys the number of attached keys
  * @param owner the caller that granted the lease; null if it has no owner
  */
 public record LeaseState(
@@ -30,7 +30,7 @@ public record LeaseState(
         int attachedKeys,
         @Nullable Owner owner) {
 
-    /** Leases up to this time to live count as kept alive from the grant on: no log entry for their first keepalive. */
+    /** A lease with at most this TTL counts as kept alive from its grant, so its first keepalive needs no log entry. */
     public static final long SHORT_TTL_MS = 10_000;
 
     public LeaseState {

@@ -4,9 +4,9 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import java.util.Comparator;
 
-/** What the leader remembers of one lease. All times are monotonic, in ns since the keeper's start. */
+/** The leader's in-memory state for one lease. All times are monotonic, in ns since the keeper was created. */
 final class TimedLease {
-    /** By the time at which the keeper looks at them again. */
+    /** Orders leases by the time of their next check. */
     static final Comparator<TimedLease> BY_TURN =
             Comparator.<TimedLease>comparingLong(lease -> lease.turnNanos).thenComparingLong(lease -> lease.state.id());
 
@@ -16,12 +16,12 @@ final class TimedLease {
     private long deadlineNanos;
     private long renewedNanos;
 
-    // Keepalives between their first and their last step. One that never gets there stops counting after a while.
+    // The keepalives between their first and their last step. One that never finishes stops counting after a timeout.
     private int renewals;
     private long heldUntilNanos;
 
-    // A command that names this epoch may be in the log, or may still get there: while the lease has this epoch, only
-    // the log's order can tell whether it lives on.
+    // A command that names this epoch may be in the log, or may still get there. While the lease has this epoch, only
+    // the order of the log can decide whether it survives.
     private long contestedEpoch = NO_EPOCH;
     private long proposedNanos;
     private boolean proposed;
@@ -44,21 +44,21 @@ final class TimedLease {
     }
 
     /**
-     * Takes over the replicated state.
+     * Updates the lease from its replicated state.
      *
-     * @param writtenNanos its deadline in terms of the clock here: never later than the truth, and later than the one in
-     *     memory if the lease was ended and granted anew by one log entry
+     * @param writtenNanos the replicated deadline on the local clock. It is never later than the real deadline, and is
+     *     later than the in-memory one if one log entry revoked the lease and granted it again
      */
     void changed(LeaseState newState, long writtenNanos) {
         if (newState.epoch() != state.epoch()) {
-            // What was proposed for the older epoch does nothing any more.
+            // A command that was proposed for the older epoch no longer has any effect.
             proposed = false;
         }
         state = newState;
         deadlineNanos = Math.max(deadlineNanos, writtenNanos);
     }
 
-    /** Whether a new leader would give the lease its full time, so that a keepalive needs no log entry. */
+    /** Whether a new leader would give the lease its full TTL, so that a keepalive needs no log entry. */
     boolean keptAlive() {
         return isKeptAlive(state);
     }
@@ -86,7 +86,7 @@ final class TimedLease {
         renewedNanos = Math.max(renewedNanos, nanos);
     }
 
-    /** Whether a keepalive is under way, so that nothing may be proposed against the lease. */
+    /** Whether a keepalive is in flight, so that no expiry or checkpoint may be proposed. */
     boolean isHeld(long nowNanos) {
         if (renewals > 0 && nowNanos >= heldUntilNanos) {
             renewals = 0;
@@ -112,7 +112,7 @@ final class TimedLease {
         return proposedNanos;
     }
 
-    /** When the deadline is to be written down if the owner stays silent; never for leases that need none. */
+    /** When to checkpoint the deadline if the owner does not renew; never for a lease that needs no checkpoint. */
     long checkpointNanos() {
         boolean wanted = state.keptAlive() && state.ttlMs() > LeaseState.SHORT_TTL_MS;
         return wanted ? renewedNanos + MILLISECONDS.toNanos(state.ttlMs()) / 2 : Long.MAX_VALUE;

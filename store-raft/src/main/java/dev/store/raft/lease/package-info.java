@@ -1,4 +1,4 @@
-/** Leader's time keeping for leases. */
+/** Lease timing on the leader: keepalives, checkpoints and expiry. */
 @NullMarked
 package dev.store.raft.lease;
 

@@ -13,11 +13,12 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * Tells when a flush or a compaction of RocksDB has failed.
+ * Reports a failed background flush or compaction of RocksDB.
  *
- * <p>It asks, because no thread of RocksDB may ever enter the JVM, as it would for a listener: the end of the process waits for these
- * threads ({@code JoinThreadsOnExit} in its env_posix.cc), and one that is in the JVM by then never comes back. The node would hang
- * with its ports open. Besides, rocksdbjni 11.8.1 does not know the reasons that a flush has without a write-ahead log.
+ * <p>It polls instead of registering a listener, because no RocksDB thread may ever enter the JVM. Process exit waits
+ * for these threads ({@code JoinThreadsOnExit} in RocksDB's env_posix.cc), and one that is inside the JVM by then never
+ * returns. The node would hang with its ports open. Also, rocksdbjni 11.8.1 does not know the error reasons of a flush
+ * without a write-ahead log.
  */
 final class BackgroundErrors implements AutoCloseable {
     private static final long EVERY_MILLIS = 1_000;
@@ -29,7 +30,7 @@ final class BackgroundErrors implements AutoCloseable {
     private final ScheduledFuture<?> looks;
     private boolean closed;
 
-    /** Looks until it is closed, which must come before the database is. */
+    /** Starts polling. This object must be closed before the database. */
     BackgroundErrors(RocksDB db, Consumer<String> listener) {
         this.db = db;
         this.listener = listener;
@@ -41,7 +42,7 @@ final class BackgroundErrors implements AutoCloseable {
         if (error != null) {
             looks.cancel(false);
             listener.accept("background error of the storage: " + error
-                    + "; is the disk full or damaged? The file LOG of the database says more");
+                    + "; is the disk full or damaged? See the file LOG in the database directory for details");
         }
     }
 
@@ -54,7 +55,7 @@ final class BackgroundErrors implements AutoCloseable {
         }
     }
 
-    /** RocksDB names it only to who writes; this writes nothing. */
+    /** RocksDB reports the cause only to a writer, so this writes an empty batch. */
     private String cause() {
         try (WriteOptions options = new WriteOptions();
                 WriteBatch nothing = new WriteBatch()) {

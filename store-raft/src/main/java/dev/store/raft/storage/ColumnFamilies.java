@@ -19,8 +19,8 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * A database and its two column families: the {@linkplain OrderedStore#LOG log}, whose files go down the levels as they
- * are, and all other rows (docs/adr/0016).
+ * A RocksDB database with its two column families: one for the {@linkplain OrderedStore#LOG revision log}, whose files
+ * move down the levels without being rewritten, and one for all other rows (docs/adr/0016).
  */
 final class ColumnFamilies implements AutoCloseable {
     private static final byte[] LOG_NAME = "log".getBytes(StandardCharsets.UTF_8);
@@ -40,7 +40,9 @@ final class ColumnFamilies implements AutoCloseable {
         this.log = handles.get(1);
     }
 
-    /** Opens or creates the database in a folder; one of a version that had a single column family is brought over. */
+    /**
+     * Opens or creates the database in a directory. A database from a version with a single column family is migrated.
+     */
     static ColumnFamilies open(Path folder, RocksOptions options) throws RocksDBException {
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         RocksDB db = RocksDB.open(
@@ -64,12 +66,12 @@ final class ColumnFamilies implements AutoCloseable {
         return db;
     }
 
-    /** The family of a row. */
+    /** The column family of a row. */
     ColumnFamilyHandle of(byte[] key) {
         return key.length > 0 && key[0] == OrderedStore.LOG ? log : rows;
     }
 
-    /** The family of all rows {@code from <= key < to}, which must not be some of both. */
+    /** The column family of the rows {@code from <= key < to}. The range must not span both families. */
     ColumnFamilyHandle of(byte[] from, byte[] to) {
         if (Arrays.compareUnsigned(to, LOG_START) <= 0 || Arrays.compareUnsigned(from, LOG_END) >= 0) {
             return rows;
@@ -82,19 +84,19 @@ final class ColumnFamilies implements AutoCloseable {
                 + " (expected: rows of the log only, or none of them)");
     }
 
-    /** Number of the log's family. */
+    /** The id of the revision log's column family. */
     int logFamily() {
         return log.getID();
     }
 
-    /** Both: what flushes one only would let the other lag behind after a crash. */
+    /** Both families. They must be flushed together, or one would lag behind the other after a crash. */
     List<ColumnFamilyHandle> all() {
         return List.of(rows, log);
     }
 
     /**
-     * Rows of the log that are with the others were written by a version that knew one family only. They are deleted there
-     * in a batch after those that put them here, so after a crash on the way it begins again.
+     * Migrates revision log rows out of the default family, where a version with one family wrote them. They are
+     * deleted there only after all have been copied, so the migration starts again after a crash.
      */
     private void moveLog() throws RocksDBException {
         try (Slice end = new Slice(LOG_END);

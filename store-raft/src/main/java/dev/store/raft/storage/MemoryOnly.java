@@ -5,15 +5,16 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /**
- * Reads on a thread that must not wait for the disk, as that of an event loop with all its connections: a disk can hang for
- * seconds. What is not in memory is not read, but fails with {@link NotInMemoryException}, to be read on another thread.
+ * Restricts reads to memory on a thread that must not block on disk I/O, such as an event loop, because a disk can hang
+ * for seconds. A read of data that is not in memory fails with {@link NotInMemoryException}, and the caller retries it
+ * on another thread.
  */
 public final class MemoryOnly {
     private static final ThreadLocal<Boolean> HERE = ThreadLocal.withInitial(() -> false);
 
     private MemoryOnly() {}
 
-    /** Runs a read which, on this thread, reads no file. */
+    /** Runs a read on this thread without accessing any file. */
     public static <T> T read(Supplier<T> read) {
         HERE.set(true);
         try {
@@ -23,12 +24,12 @@ public final class MemoryOnly {
         }
     }
 
-    /** Whether the present thread must not read files. */
+    /** Whether the current thread must not read files. */
     static boolean demanded() {
         return HERE.get();
     }
 
-    /** What a failed read of RocksDB means. */
+    /** Converts a failed RocksDB read into the matching exception. */
     static RuntimeException failure(String what, RocksDBException e) {
         return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete
                 ? new NotInMemoryException()

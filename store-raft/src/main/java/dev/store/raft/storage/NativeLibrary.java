@@ -18,14 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * RocksDB's native library, which has to be a file before it can be loaded. RocksDB unpacks its 17 MB at each start, and
- * under a new name, which a process that is killed leaves behind. In a folder of its own it has one name, and is there for the
- * next start.
+ * Extracts and loads RocksDB's native library. By default, RocksDB extracts its 17 MB at each start under a new name,
+ * and a killed process leaves that file behind. In a dedicated directory the library has a fixed name, and the next
+ * start reuses it.
  */
 public final class NativeLibrary {
     private static final Logger LOG = LoggerFactory.getLogger(NativeLibrary.class);
 
-    /** RocksDB's own variable for that folder; who sets it has a reason. */
+    /** RocksDB's own environment variable for that directory. If it is set, it takes precedence. */
     private static final String VARIABLE = "ROCKSDB_SHAREDLIB_DIR";
 
     private static final int READ_BYTES = 1 << 20;
@@ -33,8 +33,9 @@ public final class NativeLibrary {
     private NativeLibrary() {}
 
     /**
-     * Loads the library out of a folder, which is made where it is missing; the first call in a process decides. Where the
-     * folder cannot hold a library (it may be mounted {@code noexec}), the temporary folder is used after all.
+     * Loads the library from a directory, which is created if it is missing. Only the first call in a process has an
+     * effect. If the library cannot be loaded from there (the directory may be mounted {@code noexec}), the temporary
+     * directory is used instead.
      */
     public static void load(Path folder) {
         if (System.getenv(VARIABLE) == null) {
@@ -43,24 +44,25 @@ public final class NativeLibrary {
                 RocksDB.loadLibrary(List.of(folder.toAbsolutePath().toString()));
             } catch (IOException | RuntimeException | UnsatisfiedLinkError e) {
                 LOG.warn(
-                        "native library not loaded from its folder, using the temporary one: folder={} reason=\"{}\"",
+                        "cannot load the native library from its directory, using the temporary"
+                                + " directory: folder={} reason=\"{}\"",
                         folder,
                         e.toString());
             }
         }
-        // Finds it loaded, or does it in its own way.
+        // This does nothing if the library is loaded, and otherwise uses RocksDB's default extraction.
         RocksDB.loadLibrary();
     }
 
-    /** Has the library of this build in a folder; returns where. */
+    /** Ensures that the directory has this build's library, and returns its path. */
     static Path unpack(Path folder) throws IOException {
         String name = Environment.getJniLibraryFileName("rocksdb");
         URL packed = RocksDB.class.getResource("/" + name);
         if (packed == null || !(packed.openConnection() instanceof JarURLConnection connection)) {
-            throw new IOException(name + " is in no jar (expected: in RocksDB's)");
+            throw new IOException(name + " is not in a jar (expected: in RocksDB's jar)");
         }
         connection.setUseCaches(false);
-        // RocksDB looks in folders for another name than it has in the jar.
+        // In a directory, RocksDB expects a different file name than the one in the jar.
         Path file = folder.resolve(Environment.getJniLibraryFileName("rocksdbjni"));
         try (JarFile jar = connection.getJarFile()) {
             JarEntry entry = connection.getJarEntry();
@@ -76,7 +78,7 @@ public final class NativeLibrary {
         return file;
     }
 
-    /** Of libraries of other builds, which may have other names, and of parts. */
+    /** Deletes partial files, and libraries of other builds, which may have other names. */
     private static void empty(Path folder) throws IOException {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
             for (Path file : files) {
@@ -85,7 +87,7 @@ public final class NativeLibrary {
         }
     }
 
-    /** It may be of another build, or a loss of power may have cut it short. */
+    /** Verifies an existing file, which may be from another build or truncated by a power loss. */
     private static boolean holds(Path file, JarEntry entry) throws IOException {
         if (!Files.isRegularFile(file) || Files.size(file) != entry.getSize()) {
             return false;

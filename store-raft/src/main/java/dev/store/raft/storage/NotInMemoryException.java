@@ -1,6 +1,6 @@
 package dev.store.raft.storage;
 
-/** What was to be read from memory only lies on the disk; it is to be read by a thread that may wait for it. */
+/** Thrown when a memory-only read needs data from disk. The read must be retried on a thread that may block. */
 public final class NotInMemoryException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -2,7 +2,7 @@ package dev.store.raft.storage;
 
 import org.jspecify.annotations.Nullable;
 
-/** Reads rows of an {@link OrderedStore}. A pinned reader is closed by whoever opened it. */
+/** Reads rows of an {@link OrderedStore}. The code that opens a snapshot reader must close it. */
 public interface OrderedReader extends AutoCloseable {
     /** The value of a row, or null. */
     byte @Nullable [] get(byte[] key);

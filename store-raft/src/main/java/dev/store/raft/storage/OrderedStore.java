@@ -3,50 +3,50 @@ package dev.store.raft.storage;
 import java.nio.file.Path;
 
 /**
- * An ordered map of byte rows that is written in whole batches and read at pinned moments. Safe for use by many
- * threads.
+ * An ordered key-value store of byte rows, with atomic write batches and snapshot reads. Thread-safe.
  *
- * <p>What was written survives a crash of the process only once it was flushed; but always a prefix of the batches
- * survives, never a part of one. The Raft log makes up for the rest.
+ * <p>A write survives a crash of the process only after a flush. But what survives is always a prefix of the batches,
+ * never part of a batch. Replaying the Raft log restores the rest.
  */
 public interface OrderedStore extends AutoCloseable {
     /**
-     * First byte of the rows of the log: those whose keys rise from batch to batch and which are hardly ever written again.
-     * They are kept in files of their own, so a cursor must not go from others to them or back. This is a stored format.
+     * The first byte of the rows of the revision log. Their keys rise from batch to batch, and they are rarely
+     * rewritten. They are stored in separate files, so a cursor must not span both these and other rows. This is a
+     * stored format.
      */
     byte LOG = 'r';
 
-    /** Reads what is written now; each call sees the newest state. Need not be closed. */
+    /** Returns a reader that sees the latest state on each call. It need not be closed. */
     OrderedReader latest();
 
-    /** Pins the present state. */
+    /** Opens a reader on a snapshot of the current state. */
     OrderedReader snapshot();
 
-    /** Writes a batch, all of it or nothing. */
+    /** Writes a batch atomically. */
     void write(WriteImage image);
 
-    /** Writes everything in memory to files. */
+    /** Flushes all data in memory to files. */
     void flush();
 
-    /** Makes a copy of the present state in a new folder of the same file system. */
+    /** Creates a copy of the current state in a new directory on the same file system. */
     void checkpoint(Path folder);
 
-    /** Hints that many rows of an interval were deleted, so that their space should be taken back. */
+    /** Hints that many rows in a range were deleted, so that their disk space should be reclaimed. */
     void reclaim(byte[] from, byte[] to);
 
-    /** Sizes. */
+    /** Returns size statistics. */
     Figures figures();
 
-    /** Lets go of the store; pinned readers stay usable until they are closed. */
+    /** Closes the store. Snapshot readers stay usable until they are closed. */
     @Override
     void close();
 
     /**
-     * Sizes of a store.
+     * The size statistics of a store.
      *
-     * @param diskBytes bytes of all files and of what is still in memory
-     * @param liveBytes estimated bytes of rows that are not deleted
-     * @param estimatedRows estimated number of rows
+     * @param diskBytes the size of all files and memtables
+     * @param liveBytes the estimated size of the rows that are not deleted
+     * @param estimatedRows the estimated number of rows
      */
     record Figures(long diskBytes, long liveBytes, long estimatedRows) {}
 }

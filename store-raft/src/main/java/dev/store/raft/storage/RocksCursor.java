@@ -24,7 +24,7 @@ final class RocksCursor implements RowCursor {
     private final RocksIterator iterator;
     private boolean closed;
 
-    /** The caller has taken a reference of the store for this cursor. */
+    /** The caller must have acquired a reference to the store for this cursor. */
     RocksCursor(
             RocksStore store,
             RocksDB db,
@@ -108,7 +108,8 @@ final class RocksCursor implements RowCursor {
             return true;
         }
         try {
-            // An iterator that met a broken block ends like one that met the last row: only its status tells.
+            // An iterator that hit a corrupt block looks like one that passed the last row. Only its status shows the
+            // difference.
             iterator.status();
         } catch (RocksDBException e) {
             throw MemoryOnly.failure("cannot read rows", e);

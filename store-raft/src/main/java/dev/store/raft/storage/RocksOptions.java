@@ -14,7 +14,7 @@ import org.rocksdb.LRUCache;
 import org.rocksdb.RocksDB;
 import org.rocksdb.WriteBufferManager;
 
-/** What RocksDB is told of how to keep rows. Must stay open for as long as the database is. */
+/** The RocksDB options and their native objects. They must stay open for as long as the database is open. */
 final class RocksOptions implements AutoCloseable {
     static {
         RocksDB.loadLibrary();
@@ -22,7 +22,9 @@ final class RocksOptions implements AutoCloseable {
 
     private static final int LEVEL_0_FILES = 4;
 
-    /** Smaller blocks, and weaker compression of the last level, make no put or get cheaper, also with a million keys. */
+    /**
+     * Smaller blocks, or weaker compression of the last level, make no put or get cheaper, even with a million keys.
+     */
     private static final int BLOCK_BYTES = 16 << 10;
 
     private final StorageOptions sizes;
@@ -43,7 +45,7 @@ final class RocksOptions implements AutoCloseable {
         this.database = new DBOptions()
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
-                // Without a write-ahead log the families must reach the disk together (docs/adr/0016).
+                // Without a write-ahead log, both column families must be flushed atomically (docs/adr/0016).
                 .setAtomicFlush(true)
                 .setParanoidChecks(true)
                 .setWriteBufferManager(buffers)
@@ -60,8 +62,8 @@ final class RocksOptions implements AutoCloseable {
                 .setMemtableWholeKeyFiltering(true)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setBottommostCompressionType(CompressionType.ZSTD_COMPRESSION);
-        // One way of compression for all levels, or no file could go down a level without being written anew. Keys that
-        // are asked for are there, so a filter would only cost memory.
+        // All levels use the same compression, or no file could move down a level without being rewritten. Lookups are
+        // for keys that exist, so a Bloom filter would only cost memory.
         this.log = family(table()).setCompressionType(CompressionType.ZSTD_COMPRESSION);
     }
 
@@ -69,17 +71,17 @@ final class RocksOptions implements AutoCloseable {
         return database;
     }
 
-    /** Who is to be told when RocksDB fails outside a call. */
+    /** The listener for RocksDB's background errors. */
     Consumer<String> onBackgroundError() {
         return onBackgroundError;
     }
 
-    /** For rows that come in any order. */
+    /** The options for rows that are written in any key order. */
     ColumnFamilyOptions rows() {
         return rows;
     }
 
-    /** For rows whose keys rise. */
+    /** The options for the revision log, whose keys rise. */
     ColumnFamilyOptions log() {
         return log;
     }
@@ -93,15 +95,15 @@ final class RocksOptions implements AutoCloseable {
     }
 
     private ColumnFamilyOptions family(BlockBasedTableConfig table) {
-        // The two families share what one memtable may take.
+        // The two families share the memtable budget.
         long memtable = sizes.writeBufferBytes() / 2;
         return new ColumnFamilyOptions()
                 .setTableFormatConfig(table)
                 .setWriteBufferSize(memtable)
                 .setMaxWriteBufferNumber(3)
                 .setLevelCompactionDynamicLevelBytes(true)
-                // Every file of level 0 reaches from the first table to the last, so all of the next level is written
-                // anew with it: that level is kept as small as level 0 gets. Below it files move one by one.
+                // Every level-0 file spans all tables, so compacting it rewrites the whole next level. That level is
+                // therefore kept as small as level 0. Below it, files are compacted one at a time.
                 .setMaxBytesForLevelBase(LEVEL_0_FILES * memtable)
                 .setTargetFileSizeBase(memtable)
                 .setLevel0FileNumCompactionTrigger(LEVEL_0_FILES);

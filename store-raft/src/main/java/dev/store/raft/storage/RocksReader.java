@@ -8,14 +8,14 @@ import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 
-/** Reads a {@link RocksStore}, at a snapshot if it has one, else the newest state. */
+/** Reads a {@link RocksStore}, either at a snapshot or at the latest state. */
 final class RocksReader implements OrderedReader {
     private final RocksStore store;
     private final ColumnFamilies families;
     private final ReadOptions options;
     private final @Nullable Snapshot snapshot;
     private final AtomicBoolean closed = new AtomicBoolean();
-    /** For threads that must not read files; made when the first of them comes. */
+    /** The read options for threads that must not read files. Created on first use. */
     private volatile @Nullable ReadOptions inMemory;
 
     RocksReader(RocksStore store, ColumnFamilies families, ReadOptions options, @Nullable Snapshot snapshot) {
@@ -54,7 +54,7 @@ final class RocksReader implements OrderedReader {
         return made;
     }
 
-    /** Nobody reads any more. */
+    /** Frees the read options. No read may follow. */
     void closeOptions() {
         options.close();
         ReadOptions made = inMemory;

@@ -14,12 +14,11 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * An {@link OrderedStore} in RocksDB, without its write-ahead log: the Raft log is that.
+ * An {@link OrderedStore} on RocksDB. RocksDB's write-ahead log is disabled, because the Raft log serves that purpose.
  *
- * <p>What survives a crash is a prefix of the batches, since all column families are flushed together (docs/adr/0001 and
- * 0016). Using a closed database crashes the whole JVM, and nothing
- * native is freed by the garbage collector (RocksDB since 7.0), so every use holds a reference, and the database is
- * closed by the last one.
+ * <p>A prefix of the batches survives a crash, because all column families are flushed atomically (docs/adr/0016).
+ * Using a closed database crashes the JVM, and since RocksDB 7.0 the garbage collector frees no native objects. So
+ * every use holds a reference, and releasing the last one closes the database.
  */
 public final class RocksStore implements OrderedStore {
     private final ColumnFamilies families;
@@ -27,7 +26,7 @@ public final class RocksStore implements OrderedStore {
     private final RocksOptions options;
     private final WriteOptions writeOptions;
     private final RocksReader latest;
-    /** References: one for being open, one for each pinned reader and running call. */
+    /** The reference count: one for being open, and one for each snapshot reader and running call. */
     private final AtomicInteger references = new AtomicInteger(1);
 
     private final AtomicInteger closed = new AtomicInteger();
@@ -41,11 +40,11 @@ public final class RocksStore implements OrderedStore {
     }
 
     /**
-     * Opens or creates the database in a folder.
+     * Opens or creates the database in a directory.
      *
-     * @param onBackgroundError is told when RocksDB fails outside a call: the process must then stop, because what was
-     *     acknowledged may not reach the disk
-     * @throws StorageException if it cannot be opened
+     * @param onBackgroundError is called when RocksDB fails in the background; the process must then exit, because
+     *     acknowledged writes may not reach the disk
+     * @throws StorageException if the database cannot be opened
      */
     public static RocksStore open(Path folder, StorageOptions sizes, Consumer<String> onBackgroundError) {
         RocksOptions options = new RocksOptions(sizes, onBackgroundError);
@@ -82,7 +81,7 @@ public final class RocksStore implements OrderedStore {
         }
     }
 
-    /** A large image goes row by row, as the whole of it would need its size twice over on the heap. */
+    /** A large batch is copied row by row, because serializing it whole would need twice its size on the heap. */
     private WriteBatch batch(WriteImage image) {
         if (image.isOnePiece()) {
             return new WriteBatch(image.toByteArray(families.logFamily()));
@@ -135,7 +134,7 @@ public final class RocksStore implements OrderedStore {
         try {
             Checkpoints.create(db, folder);
         } catch (RocksDBException | IOException e) {
-            throw new StorageException("cannot make a checkpoint in " + folder, e);
+            throw new StorageException("cannot create a checkpoint in " + folder, e);
         } finally {
             release();
         }
@@ -144,7 +143,7 @@ public final class RocksStore implements OrderedStore {
     @Override
     public void reclaim(byte[] from, byte[] to) {
         acquire();
-        // Without this RocksDB holds up its own compactions meanwhile, until writes stall.
+        // An exclusive manual compaction would pause RocksDB's automatic compactions until writes stall.
         try (CompactRangeOptions range = new CompactRangeOptions().setExclusiveManualCompaction(false)) {
             db.compactRange(families.of(from, to), from, to, range);
         } catch (RocksDBException e) {
@@ -164,7 +163,7 @@ public final class RocksStore implements OrderedStore {
                     db.getAggregatedLongProperty("rocksdb.estimate-live-data-size"),
                     db.getAggregatedLongProperty("rocksdb.estimate-num-keys"));
         } catch (RocksDBException e) {
-            throw new StorageException("cannot read figures", e);
+            throw new StorageException("cannot read the storage statistics", e);
         } finally {
             release();
         }
@@ -177,7 +176,7 @@ public final class RocksStore implements OrderedStore {
         }
     }
 
-    /** Takes a reference; fails where RocksDB would crash the process. */
+    /** Acquires a reference. Throws if the database is closed, where RocksDB would crash the process. */
     void acquire() {
         int seen = references.get();
         while (seen > 0) {
@@ -189,7 +188,7 @@ public final class RocksStore implements OrderedStore {
         throw new StorageException("the database is closed", null);
     }
 
-    /** Gives a reference back; the last one closes the database. */
+    /** Releases a reference. The last release closes the database. */
     void release() {
         if (references.decrementAndGet() == 0) {
             latest.closeOptions();

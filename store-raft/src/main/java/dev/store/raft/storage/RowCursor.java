@@ -1,6 +1,6 @@
 package dev.store.raft.storage;
 
-/** Moves over rows in the order of unsigned bytes, within the bounds it was made with. One thread; close it soon. */
+/** Iterates over rows in unsigned byte order, within fixed bounds. Not thread-safe. Close it promptly. */
 public interface RowCursor extends AutoCloseable {
     /** Moves to the first row at or after the key; false if there is none within the bounds. */
     boolean seek(byte[] key);
@@ -20,10 +20,10 @@ public interface RowCursor extends AutoCloseable {
     /** Moves to the previous row. */
     boolean previous();
 
-    /** Key of the present row. */
+    /** The key of the current row. */
     byte[] key();
 
-    /** Value of the present row. */
+    /** The value of the current row. */
     byte[] value();
 
     @Override

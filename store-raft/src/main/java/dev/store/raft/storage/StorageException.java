@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** The storage failed. Nothing may go on as if it had not: the process must stop. */
+/** Thrown when the storage has failed. The failure must not be ignored: the process must exit. */
 public final class StorageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -1,14 +1,14 @@
 package dev.store.raft.storage;
 
 /**
- * Sizes of the storage of one member.
+ * The memory and thread limits of one member's storage.
  *
- * @param blockCacheBytes memory for file blocks; memtables are counted in it too
- * @param writeBufferBytes size at which a memtable is written to a file
- * @param backgroundJobs most flushes and compactions at once
+ * @param blockCacheBytes the size of the block cache, which also accounts for the memtables
+ * @param writeBufferBytes the size at which memtables are flushed to files
+ * @param backgroundJobs the maximum number of concurrent flushes and compactions
  */
 public record StorageOptions(long blockCacheBytes, long writeBufferBytes, int backgroundJobs) {
-    /** For a member with a million keys or so beside other processes. */
+    /** Suits a member with about a million keys that shares its machine with other processes. */
     public static final StorageOptions DEFAULT = new StorageOptions(64L << 20, 16L << 20, 2);
 
     public StorageOptions {

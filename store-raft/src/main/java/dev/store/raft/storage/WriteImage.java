@@ -9,17 +9,17 @@ import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
 /**
- * A batch of writes, built in Java in the form in which RocksDB takes it, so that the whole batch crosses into native
- * code once.
+ * A write batch that is built in Java in RocksDB's serialized format, so that the whole batch crosses into native code
+ * in one call.
  *
- * <p>The form is that of RocksDB's {@code write_batch.cc}, stable since LevelDB: 8 bytes sequence (zero), 4 bytes count,
- * then for each row a tag (1 put, 0 delete), the length of the key as a varint and the key, and for a put the same of
- * the value. Integers are little-endian. A row of another column family than the default has another tag (5 put, 4 delete)
- * and the number of the family as a varint before its key; they are put in at the end only, so that equal rows are equal
- * images wherever they are kept.
+ * <p>The format is that of RocksDB's {@code write_batch.cc}, stable since LevelDB. The header is an 8-byte sequence
+ * number (zero) and a 4-byte count. Each row is a tag (1 put, 0 delete), the key's length as a varint, and the key; a
+ * put adds the value in the same way. Integers are little-endian. A row outside the default column family has another
+ * tag (5 put, 4 delete), and the family's id as a varint before its key. These are inserted only at the end, so that
+ * equal rows give equal bytes in any family.
  *
- * <p>A batch that outgrows one piece is kept in several, which are compressed: the rows of a deletion of half a million keys
- * name each key three times and would fill a heap.
+ * <p>A very large batch is kept in several compressed pieces. A deletion of half a million keys writes each key three
+ * times, and would otherwise fill the heap.
  */
 public final class WriteImage {
     private static final int HEADER_BYTES = 12;
@@ -28,29 +28,29 @@ public final class WriteImage {
     private static final byte TAG_PUT = 1;
     private static final byte TAG_DELETE_IN_FAMILY = 4;
     private static final byte TAG_PUT_IN_FAMILY = 5;
-    /** Numbers of families up to this are varints of one byte. */
+    /** The highest column family id that is a one-byte varint. */
     private static final int MOST_FAMILY = 0x7f;
 
-    /** A piece that has this size is followed by another one. */
+    /** A piece that reaches this size is compressed, and a new piece begins. */
     static final int PIECE_BYTES = 8 << 20;
 
     private byte[] image = new byte[1024];
     private int size = HEADER_BYTES;
     private int count;
-    /** Pieces before the present one; none for all but the largest batches. */
+    /** The pieces before the current one. Only the largest batches have any. */
     private final Deque<Piece> before = new ArrayDeque<>(0);
 
     private int countBefore;
     private long bytesBefore;
-    /** Of the rows of those pieces. */
+    /** The checksum of the rows in those pieces. */
     private final CRC32C checksumBefore = new CRC32C();
-    /** Where the rows of the log begin. */
+    /** The offsets of the revision log's rows. */
     private int[] logRowsAt = new int[64];
 
     private int logRows;
 
-    /** Finished rows; the image of others is made of them for as long as somebody looks at it. */
-    @SuppressWarnings("ArrayRecordComponent") // Compared nowhere, never handed out.
+    /** A finished, compressed piece. It is decompressed only while it is being read. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared or exposed.
     private record Piece(byte[] deflated, int size, int count) {
         static Piece of(byte[] image, int size, int count) {
             Deflater deflater = new Deflater(Deflater.BEST_SPEED);
@@ -80,16 +80,16 @@ public final class WriteImage {
                 }
                 return image;
             } catch (DataFormatException e) {
-                throw new IllegalStateException("piece: not what was packed", e);
+                throw new IllegalStateException("piece: cannot be decompressed", e);
             } finally {
                 inflater.end();
             }
         }
     }
 
-    /** Empties the image for the next batch. */
+    /** Empties the batch for reuse. */
     public void clear() {
-        // A rare huge batch must not pin its buffer for ever.
+        // A rare huge batch must not retain its buffer forever.
         if (image.length > 4 * 1024 * 1024) {
             image = new byte[1024];
             logRowsAt = new int[64];
@@ -143,12 +143,12 @@ public final class WriteImage {
         count++;
     }
 
-    /** Number of puts and deletions. */
+    /** The number of puts and deletions. */
     public int count() {
         return countBefore + count;
     }
 
-    /** Size of the image in bytes. */
+    /** The uncompressed size of the batch in bytes. */
     public long sizeBytes() {
         return bytesBefore + size;
     }
@@ -158,7 +158,7 @@ public final class WriteImage {
         return before.isEmpty();
     }
 
-    /** CRC-32C of the rows so far: equal for equal rows in equal order. */
+    /** The CRC-32C of the rows so far. The same rows in the same order give the same checksum. */
     public int checksum() {
         if (!isOnePiece()) {
             if (count > 0) {
@@ -172,9 +172,9 @@ public final class WriteImage {
     }
 
     /**
-     * The finished image of rows that are in one piece.
+     * Serializes a batch that is in one piece.
      *
-     * @param logFamily number of the column family of the {@linkplain OrderedStore#LOG log's} rows
+     * @param logFamily the id of the column family of the {@linkplain OrderedStore#LOG revision log}
      */
     public byte[] toByteArray(int logFamily) {
         if (logFamily < 0 || logFamily > MOST_FAMILY) {
@@ -199,13 +199,15 @@ public final class WriteImage {
         return finished;
     }
 
-    /** Hands each write to a visitor, in order. */
+    /** Passes each write to a visitor, in order. */
     public void forEach(Visitor visitor) {
         before.forEach(piece -> visit(piece.image(), piece.count, visitor));
         visit(image, count, visitor);
     }
 
-    /** Hands each write to a visitor, in order, and lets go of every piece that has been handed over; empty afterwards. */
+    /**
+     * Passes each write to a visitor, in order, and frees each piece once it is visited. The batch is empty afterwards.
+     */
     public void handOver(Visitor visitor) {
         for (Piece piece = before.pollFirst(); piece != null; piece = before.pollFirst()) {
             visit(piece.image(), piece.count, visitor);
@@ -261,7 +263,7 @@ public final class WriteImage {
         }
     }
 
-    /** Sees the writes of an image. */
+    /** Receives the writes of a batch. */
     public interface Visitor {
         void put(byte[] key, byte[] value);
 

@@ -1,4 +1,4 @@
-/** Ordered bytes on disk, by RocksDB. */
+/** The storage engine: an ordered store of byte rows on RocksDB. No other package uses RocksDB. */
 @NullMarked
 package dev.store.raft.storage;
 

@@ -3,12 +3,12 @@ package dev.store.raft.watch;
 import com.google.protobuf.ByteString;
 import java.util.List;
 
-/** What waits in a watcher for its consumer. */
+/** An element in a watcher's buffer, waiting for the consumer. */
 interface Buffered {
     /** Approximate size in bytes. */
     int bytes();
 
-    /** An output that is handed on as it is. */
+    /** A control output, such as a progress notification, that is passed on unchanged. */
     record Mark(WatchOutput output) implements Buffered {
         @Override
         public int bytes() {
@@ -16,6 +16,6 @@ interface Buffered {
         }
     }
 
-    /** Encoded entries of a snapshot. */
+    /** The encoded key-value pairs of one page of the initial snapshot. */
     record Entries(long revision, List<ByteString> encoded, int bytes) implements Buffered {}
 }

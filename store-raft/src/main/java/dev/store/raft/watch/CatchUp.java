@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads for watchers that are not live: a page of the snapshot, the ring, or history. One task is one page of one
- * watcher, queued behind those of the others, so that none starves.
+ * Reads data for watchers that are not live (etcd's unsynced watchers): a page of the initial snapshot, of the ring of
+ * recent revisions, or of the history. Each task reads one page for one watcher, and is queued behind the other
+ * watchers' tasks, so that none starves.
  */
 final class CatchUp {
     private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);
@@ -26,8 +27,8 @@ final class CatchUp {
     private static final int MAX_FAILED_READS = 5;
 
     /**
-     * A revision of more than this comes in parts also where that was not asked for: an ordinary client takes no larger
-     * message, and the member would hold it once for each such watcher.
+     * A larger revision is fragmented even if the watch did not ask for that. An ordinary client accepts no larger
+     * message, and the member would hold one copy for each such watcher.
      */
     private static final int WHOLE_BYTES = Limits.PAGE_BYTES;
 
@@ -45,7 +46,7 @@ final class CatchUp {
         this.arrivals = arrivals;
     }
 
-    /** Reads the next page for a watcher whose fill has been started. */
+    /** Schedules the read of the next page, for a watcher whose fill has been started. */
     void submit(HubWatcher watcher) {
         try {
             threads.catchUp().execute(() -> run(watcher));
@@ -59,7 +60,7 @@ final class CatchUp {
             switch (watcher.phase()) {
                 case SNAPSHOT -> readSnapshot(watcher);
                 case CATCHING_UP -> readChanges(watcher);
-                // Should it fall behind meanwhile, it goes on at once.
+                // If the watcher has fallen behind again meanwhile, the next fill starts at once.
                 case LIVE, ENDED -> filled(watcher);
             }
             watcher.failedReads = 0;
@@ -105,7 +106,7 @@ final class CatchUp {
         }
     }
 
-    /** Fills in from memory. */
+    /** Fills the watcher's buffer from the ring of recent revisions. */
     private void takeRemembered(HubWatcher watcher, long from, List<SharedRevision> remembered) {
         List<Delivery> found = new ArrayList<>();
         long through = from - 1;
@@ -124,13 +125,14 @@ final class CatchUp {
         watcher.filled(found, through);
     }
 
-    /** Fills in from storage. */
+    /** Fills the watcher's buffer from the storage. */
     private void readHistory(HubWatcher watcher, long from) {
         History history = source.history();
         Interest interest = watcher.interest();
         long current = history.currentRevision();
         if (from > current) {
-            // A start in the future, or a keyspace that has not caught up again: waits for the dispatcher.
+            // The start revision is in the future, or the keyspace has not caught up yet. The dispatcher continues from
+            // here.
             return;
         }
         ByteString begun = watcher.begunUpTo;
@@ -138,7 +140,7 @@ final class CatchUp {
         ByteString brokenOff = page.brokenOffAt();
         if (page.throughRevision() < from && brokenOff == null) {
             throw new IllegalStateException(
-                    "history: looked at through " + page.throughRevision() + " (expected: at least " + from + ")");
+                    "history: scanned through revision " + page.throughRevision() + " (expected: at least " + from + ")");
         }
         List<Delivery> found = new ArrayList<>();
         for (RevisionEvents revision : page.revisions()) {
@@ -182,12 +184,12 @@ final class CatchUp {
     private void failed(HubWatcher watcher, RuntimeException failure) {
         StoreException known = failure instanceof StoreException store ? store : null;
         if (known != null && known.code().retryable()) {
-            // Between two keyspaces, while a snapshot is being installed: what is sought will be there soon.
+            // There is no keyspace while a snapshot is being installed. The data will be available soon.
             threads.timer().schedule(() -> submit(watcher), RETRY);
             return;
         }
         if (known == null && ++watcher.failedReads < MAX_FAILED_READS) {
-            LOG.warn("a read for a watcher failed; trying again", failure);
+            LOG.warn("a read for a watcher failed; retrying", failure);
             threads.timer().schedule(() -> submit(watcher), RETRY);
             return;
         }
@@ -196,16 +198,16 @@ final class CatchUp {
 
     private void cancel(HubWatcher watcher, @Nullable StoreException known, RuntimeException failure) {
         if (known == null) {
-            LOG.error("a read for a watcher failed for good", failure);
+            LOG.error("a read for a watcher failed repeatedly; canceling the watch", failure);
         }
         ErrorCode code = known == null ? ErrorCode.INTERNAL : known.code();
         long compacted = code == ErrorCode.COMPACTED ? source.history().compactRevision() : 0;
         arrivals.canceled(watcher, code, String.valueOf(failure.getMessage()), compacted);
     }
 
-    /** What becomes of watchers that have read enough. */
+    /** Receives the watchers whose catch-up has finished. */
     interface Arrivals {
-        /** The watcher can be brought up to date by the dispatcher; its fill has not been ended. */
+        /** The watcher is close enough for the dispatcher to make it live. Its fill is still marked as running. */
         void arrived(HubWatcher watcher);
 
         /** The watcher cannot be served. */

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The events of one revision that one interest gets, shared by all watchers that have it. */
+/** The events of one revision that match one {@link Interest}. All watchers with that interest share this object. */
 final class Delivery implements Buffered {
     private static final int METADATA_BYTES = 64;
 
@@ -19,18 +19,18 @@ final class Delivery implements Buffered {
     private final Extent extent;
     private volatile @Nullable List<ByteString> encoded;
 
-    // Weak, as it is a second copy of the events: what a watcher that lags has not taken must not hold it.
+    // Weak, because it is a second copy of the events, which the buffer of a lagging watcher must not retain.
     private volatile @Nullable WeakReference<Run> latestRun;
 
-    /** How much of what the interest gets of the revision this is. */
+    /** Whether this delivery has all matching events of its revision, or only a fragment. */
     enum Extent {
         WHOLE,
-        /** A part that others follow. */
+        /** A fragment that is followed by more. */
         PART,
         LAST_PART
     }
 
-    /** What a watcher took that began with this delivery. */
+    /** A sequence of deliveries, starting with this one, that a watcher took at once. */
     private record Run(Delivery last, int deliveries, EncodedList events) {}
 
     Delivery(long revision, List<SharedEvent> events, Interest interest) {
@@ -49,7 +49,7 @@ final class Delivery implements Buffered {
         this.bytes = size;
     }
 
-    /** The same events as a part of their revision. */
+    /** Returns the same events, marked as a fragment of their revision. */
     Delivery as(Extent part) {
         return new Delivery(revision, events, interest, part);
     }
@@ -91,10 +91,11 @@ final class Delivery implements Buffered {
     }
 
     /**
-     * The events of this and the deliveries after it, as one list for all watchers that take the same ones at once. Watchers
-     * with the same interest get the same deliveries and miss none, so the first and the last say which.
+     * Returns the events of a sequence of deliveries as one list, shared by all watchers that take the same sequence.
+     * Watchers with the same interest get the same deliveries without gaps, so the first and the last delivery identify
+     * the sequence.
      *
-     * @param run this delivery and those that follow it in a watcher
+     * @param run this delivery and those that follow it in a watcher's buffer
      */
     EncodedList together(List<Delivery> run) {
         Delivery last = run.get(run.size() - 1);

@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages that are encoded already, and their form as a list within another message, which is made once and shared by all who
- * write it: a thousand watchers of one key get the same bytes, and to copy them in one piece is all that each costs.
+ * A list of encoded messages, which caches its serialized form as a repeated field. A thousand watchers of one key get
+ * the same bytes, so each of them costs only one copy.
  */
 public final class EncodedList {
     private static final EncodedList EMPTY = new EncodedList(List.of());
@@ -17,14 +17,14 @@ public final class EncodedList {
     private final List<ByteString> elements;
     private volatile @Nullable Field field;
 
-    /** The list as a field of this number; all who share a list write it in the same protocol. */
+    /** The list serialized as the field with this number. All users of a list write it in the same protocol. */
     private record Field(int number, ByteString bytes) {}
 
     private EncodedList(List<ByteString> elements) {
         this.elements = elements;
     }
 
-    /** A list of encoded messages, which must not change any more. */
+    /** Wraps a list of encoded messages, which must not change afterwards. */
     public static EncodedList of(List<ByteString> elements) {
         return elements.isEmpty() ? EMPTY : new EncodedList(elements);
     }
@@ -35,9 +35,9 @@ public final class EncodedList {
     }
 
     /**
-     * The messages as a repeated field of another message: tag, length and message, one after the other.
+     * Serializes the messages as a repeated field of another message: tag, length and bytes for each.
      *
-     * @param number of the field
+     * @param number the field number
      */
     public ByteString asField(int number) {
         if (elements.isEmpty()) {
@@ -64,7 +64,7 @@ public final class EncodedList {
             }
         } catch (IOException e) {
             throw new IllegalStateException(
-                    "an array of " + size + " bytes does not take " + elements.size() + " messages", e);
+                    "an array of " + size + " bytes is too small for " + elements.size() + " messages", e);
         }
         out.checkNoSpaceLeft();
         ByteString made = UnsafeByteOperations.unsafeWrap(bytes);

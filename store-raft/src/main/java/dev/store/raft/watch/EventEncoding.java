@@ -4,18 +4,18 @@ import com.google.protobuf.ByteString;
 import dev.store.raft.keyspace.KeyEvent;
 
 /**
- * The form in which events go to whoever watches. Each event keeps what was made of it, for all its watchers, so there is to
- * be one object for each form. Called by any thread.
+ * Encodes events in the wire format of a protocol. Each event caches its encoded forms by encoder identity, so there
+ * must be one instance for each format. Any thread may call it.
  */
 @FunctionalInterface
 public interface EventEncoding {
-    /** {@code store.v1.Event}. */
+    /** The encoding as {@code store.v1.Event}. */
     EventEncoding STORE = StoreEvents::encode;
 
     /**
      * Encodes an event.
      *
-     * @param previous whether with the entry before the change, if it is known
+     * @param previous whether to include the previous key-value pair, if it is known
      */
     ByteString encode(KeyEvent event, boolean previous);
 }

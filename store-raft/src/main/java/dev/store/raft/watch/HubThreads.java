@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Threads of a hub that has its own: one dispatcher, two that read, one timer. */
+/** The default threads of a watch hub: one dispatcher, two catch-up readers and one timer. */
 final class HubThreads {
     private static final Logger LOG = LoggerFactory.getLogger(HubThreads.class);
     private static final int READERS = 2;

@@ -6,12 +6,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watcher of the hub.
+ * The state and the buffer of one watcher in the hub.
  *
- * <p>It moves SNAPSHOT to CATCHING_UP to LIVE, and from LIVE back to CATCHING_UP when its buffer overflows or the
- * keyspace is replaced. While LIVE the dispatcher puts every event in; otherwise at most one fill is under way, which
- * reads from {@link #next} on and is started only when the buffer has room. Only the dispatcher makes it LIVE, between
- * two revisions: that is why no event can fall between history and the live path.
+ * <p>It moves from SNAPSHOT to CATCHING_UP to LIVE. It returns from LIVE to CATCHING_UP when its buffer overflows or
+ * the keyspace is replaced. While it is LIVE, the dispatcher adds every event. Otherwise events are added by a
+ * <em>fill</em>, which is a read of one page from {@link #next} onward. At most one fill is in flight, and a fill
+ * starts only when the buffer has room. Only the dispatcher makes a watcher LIVE, and only between two revisions. That
+ * is why no event can be lost between the history and the live path.
  */
 final class HubWatcher implements Watcher {
     enum Phase {
@@ -21,20 +22,20 @@ final class HubWatcher implements Watcher {
         ENDED
     }
 
-    /** What a watcher asks of its hub. */
+    /** The services that a watcher needs from its hub. */
     interface Hub {
         WatchOptions options();
 
-        /** Reads for the watcher, later. */
+        /** Schedules a fill for the watcher. */
         void fill(HubWatcher watcher);
 
-        /** Answers a request for progress, later. */
+        /** Schedules the response to a progress request. */
         void progress(HubWatcher watcher);
 
-        /** Forgets the watcher, later. */
+        /** Schedules the removal of the watcher. */
         void closed(HubWatcher watcher);
 
-        /** The last revision that readers can see, 0 if not known. */
+        /** The last revision that readers can see; 0 if it is unknown. */
         long currentRevision();
     }
 
@@ -43,32 +44,32 @@ final class HubWatcher implements Watcher {
     private final Runnable onReadable;
     private final Hub hub;
 
-    // The dispatcher's own.
+    // Used only by the dispatcher.
     int topicSlot = -1;
     boolean counted = true;
     boolean toWake;
     long lastOfferNanos;
 
-    // The own of the fill under way, of which there is at most one.
+    // Used only by the fill in flight, of which there is at most one.
     final SnapshotReading reading = new SnapshotReading();
     int failedReads;
-    /** Key up to which the revision at {@link #next} is in the buffer already; null if nothing of it is. */
+    /** The key up to which the revision at {@link #next} is already buffered; null if none of it is. */
     @Nullable
     ByteString begunUpTo;
 
     // Guarded by this.
     private final WatchBuffer buffer = new WatchBuffer();
     private Phase phase;
-    // The first revision that is not in the buffer yet and has not been through it.
+    // The first revision that has not been added to the buffer.
     private long next;
-    // The consumer found nothing; only from then on it wants to be woken.
+    // Whether the consumer's last poll found nothing. Only then does it need to be woken.
     private boolean waiting;
     private boolean filling = true;
     private boolean progressOwed;
     private boolean progressQueued;
     private long progressTarget;
 
-    /** A watcher of changes from a revision on, or one that starts with a snapshot if that is what the spec wants. */
+    /** Creates a watcher that starts at a revision, or with a snapshot if the spec asks for one. */
     HubWatcher(WatchSpec spec, long startRevision, Runnable onReadable, Hub hub) {
         this.spec = spec;
         this.interest = Interest.of(spec);
@@ -90,7 +91,7 @@ final class HubWatcher implements Watcher {
         return phase;
     }
 
-    /** First revision that is neither in the buffer nor was. While LIVE: first revision to be let in. */
+    /** The first revision that has not been added to the buffer. While LIVE, earlier revisions are ignored. */
     synchronized long next() {
         return next;
     }
@@ -99,7 +100,7 @@ final class HubWatcher implements Watcher {
         return buffer.bytes();
     }
 
-    // --- The consumer's side. ---
+    // --- Called by the consumer. ---
 
     @Override
     public @Nullable WatchOutput poll(int maxBytes) {
@@ -120,7 +121,7 @@ final class HubWatcher implements Watcher {
     public void requestProgress() {
         long target = hub.currentRevision();
         synchronized (this) {
-            // A watcher whose start lies in the future is up to date only once that is reached.
+            // A watcher with a future start revision is up to date only once that revision is reached.
             progressTarget = Math.max(progressTarget, Math.max(target, spec.startRevision() - 1));
             if (progressQueued || phase == Phase.ENDED) {
                 return;
@@ -143,16 +144,16 @@ final class HubWatcher implements Watcher {
         onReadable.run();
     }
 
-    // --- The dispatcher's side. Methods that return boolean tell whether the consumer must be woken. ---
+    // --- Called by the dispatcher. ---
 
-    /** True if the consumer waits although there may be something for it. */
+    /** Whether the consumer must be woken, because it is waiting and the buffer is not empty. */
     synchronized boolean wakes() {
         boolean wakes = waiting && !buffer.isEmpty();
         waiting &= !wakes;
         return wakes;
     }
 
-    /** Puts in the events of a new revision; false if there was no room and the watcher fell behind instead. */
+    /** Adds the events of a new revision. Returns false if the buffer was full and the watcher fell behind instead. */
     synchronized boolean offer(Delivery delivery, long currentRevision) {
         if (phase != Phase.LIVE || delivery.revision() < next) {
             return true;
@@ -170,21 +171,25 @@ final class HubWatcher implements Watcher {
         return false;
     }
 
-    /** Stops feeding a LIVE watcher that was offered everything up to a revision; true if a fill is to be started. */
+    /**
+     * Switches a LIVE watcher to catching up, after it was offered everything up to a revision. Returns true if a fill
+     * must be started.
+     */
     synchronized boolean suspend(long offeredRevision) {
         if (phase != Phase.LIVE) {
             return false;
         }
         next = Math.max(next, offeredRevision + 1);
         phase = Phase.CATCHING_UP;
-        // One that is not pulled at present starts its fill when it is.
+        // If the consumer is not waiting, its next poll starts the fill.
         return waiting && startFill();
     }
 
     /**
-     * Makes the watcher LIVE by handing over all that it still lacks; false if that does not fit or it has ended.
+     * Makes the watcher LIVE by adding all deliveries that it lacks. Returns false if they do not fit or the watcher is
+     * closed.
      *
-     * @param missing what it gets of the revisions from {@link #next} up to the dispatched one
+     * @param missing its deliveries for the revisions from {@link #next} up to the dispatched one
      */
     synchronized boolean goLive(List<Delivery> missing, long dispatchedRevision) {
         if (phase != Phase.CATCHING_UP) {
@@ -208,7 +213,10 @@ final class HubWatcher implements Watcher {
         return true;
     }
 
-    /** Answers a request for progress; false if the dispatched revision is not yet the one that was visible then. */
+    /**
+     * Responds to a progress request. Returns false if the revision that was visible at the request has not been
+     * dispatched yet.
+     */
     synchronized boolean answerProgress(long dispatchedRevision) {
         if (phase != Phase.ENDED && progressTarget > dispatchedRevision) {
             return false;
@@ -218,7 +226,10 @@ final class HubWatcher implements Watcher {
         return true;
     }
 
-    /** Says that everything up to the dispatched revision is out, now or, if that was asked for, once it is. */
+    /**
+     * Adds a progress notification for the dispatched revision. If the watcher is not up to date, a requested
+     * notification is deferred until it is.
+     */
     synchronized void offerProgress(long dispatchedRevision, boolean asked) {
         if (phase == Phase.LIVE && dispatchedRevision >= spec.startRevision() - 1) {
             buffer.add(new Buffered.Mark(new WatchOutput.Progress(dispatchedRevision)));
@@ -227,7 +238,7 @@ final class HubWatcher implements Watcher {
         }
     }
 
-    /** Ends the watch with a last output. False if it had ended already. */
+    /** Cancels the watch with a final output. Returns false if it was already canceled or closed. */
     synchronized boolean cancel(long revision, ErrorCode code, String message, long compactRevision) {
         if (phase == Phase.ENDED) {
             return false;
@@ -237,16 +248,16 @@ final class HubWatcher implements Watcher {
         return true;
     }
 
-    // --- The fill's side. ---
+    // --- Called by the fill. ---
 
-    /** Puts in a first output. */
+    /** Adds the first output. */
     synchronized void begin(WatchOutput.Created created) {
         if (phase != Phase.ENDED) {
             buffer.add(new Buffered.Mark(created));
         }
     }
 
-    /** Puts in what was read of history, which has now been looked at up to a revision. */
+    /** Adds deliveries from the history, which has now been scanned up to a revision. */
     synchronized void filled(List<Delivery> deliveries, long throughRevision) {
         if (phase == Phase.CATCHING_UP) {
             deliveries.forEach(buffer::add);
@@ -254,14 +265,14 @@ final class HubWatcher implements Watcher {
         }
     }
 
-    /** Puts in a page of the snapshot. */
+    /** Adds a page of the snapshot. */
     synchronized void filled(Buffered.Entries entries) {
         if (phase == Phase.SNAPSHOT && !entries.encoded().isEmpty()) {
             buffer.add(entries);
         }
     }
 
-    /** The snapshot is complete: goes on with the changes after it. */
+    /** Marks the snapshot as complete, and continues with the changes after it. */
     synchronized void snapshotComplete(long revision) {
         if (phase == Phase.SNAPSHOT) {
             buffer.add(new Buffered.Mark(new WatchOutput.SnapshotComplete(revision)));
@@ -270,7 +281,7 @@ final class HubWatcher implements Watcher {
         }
     }
 
-    /** Ends a fill; true if the next one is to be started at once. */
+    /** Finishes a fill. Returns true if the next one must be started at once. */
     synchronized boolean endFill() {
         filling = false;
         return startFill();

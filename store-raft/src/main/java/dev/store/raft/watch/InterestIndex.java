@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the topics that a change concerns: by a hash for single keys, by an interval tree for ranges, so that the cost
- * of a change grows with the watchers that get it and not with all there are. Belongs to the dispatcher.
+ * Finds the topics that match a change, with a hash map for single keys and an interval tree for ranges. The cost of a
+ * change thus grows with the number of matching watchers, not with the total number. Used only by the dispatcher.
  */
 final class InterestIndex {
     private final Map<Interest, Topic> topics = new HashMap<>();
@@ -50,7 +50,7 @@ final class InterestIndex {
         return all;
     }
 
-    /** Lets every topic that wants some of these events gather them; returns those topics. */
+    /** Adds each event of a revision to the topics that match it, and returns those topics. */
     List<Topic> gather(SharedRevision revision) {
         List<Topic> touched = new ArrayList<>();
         if (topics.isEmpty()) {

@@ -7,9 +7,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Intervals of keys, each with one value, that answers "which intervals hold this key" in a time that grows with the
- * answer, not with the number of intervals: a treap ordered by interval whose nodes know the greatest end below them
- * (Cormen et al., Introduction to Algorithms, 3rd ed., section 14.3). Not safe for use by several threads.
+ * An interval tree of key ranges, each with one value. It finds the ranges that contain a key in a time that grows with
+ * the size of the result, not with the number of ranges. It is a treap ordered by range, in which each node stores the
+ * greatest end in its subtree (Cormen et al., Introduction to Algorithms, 3rd ed., section 14.3). Not thread-safe.
  */
 final class IntervalTree<V> {
     private final SplittableRandom priorities = new SplittableRandom(0x5707e);
@@ -20,20 +20,20 @@ final class IntervalTree<V> {
         return size;
     }
 
-    /** Adds an interval that is not there yet. */
+    /** Adds a range, which must not be in the tree yet. */
     void add(KeyRange range, V value) {
         Node<V> added = new Node<>(range.start().toByteArray(), range.end().toByteArray(), value, priorities.nextInt());
         root = insert(root, added);
         size++;
     }
 
-    /** Removes an interval that is there. */
+    /** Removes a range, which must be in the tree. */
     void remove(KeyRange range) {
         root = remove(root, range.start().toByteArray(), range.end().toByteArray());
         size--;
     }
 
-    /** Hands over the values of all intervals that hold the key. */
+    /** Passes the value of each range that contains the key to the consumer. */
     void holding(byte[] key, Consumer<V> found) {
         collect(root, key, found);
     }
@@ -128,13 +128,13 @@ final class IntervalTree<V> {
             this.maxEnd = end;
         }
 
-        /** Order of this interval relative to the given one. */
+        /** Compares this range with the given one. */
         int compareTo(byte[] otherStart, byte[] otherEnd) {
             int order = Arrays.compareUnsigned(start, otherStart);
             return order != 0 ? order : Arrays.compareUnsigned(end, otherEnd);
         }
 
-        /** This node, after what is below it has changed. */
+        /** Recomputes the greatest end after the subtree has changed, and returns this node. */
         Node<V> measured() {
             maxEnd = end;
             if (left != null && Arrays.compareUnsigned(left.maxEnd, maxEnd) > 0) {

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs messages one after another in the order in which they were posted, on any executor. Wakes the executor once for
- * all messages that wait, because a wake-up costs more than most messages.
+ * A serial executor: it runs messages one at a time, in the order in which they were posted, on any executor. It wakes
+ * the executor once for all queued messages, because a wakeup costs more than most messages.
  */
 final class Mailbox {
     private static final Logger LOG = LoggerFactory.getLogger(Mailbox.class);
@@ -21,7 +21,9 @@ final class Mailbox {
     private final Executor executor;
     private final Runnable afterTurn;
 
-    /** @param afterTurn runs after each turn, in the same order */
+    /**
+     * @param afterTurn runs after each batch of messages, serially with them
+     */
     Mailbox(Executor executor, Runnable afterTurn) {
         this.executor = executor;
         this.afterTurn = afterTurn;
@@ -33,8 +35,8 @@ final class Mailbox {
     }
 
     /**
-     * Posts a message that has time until the next one that is {@linkplain #post posted}, or until {@link #wake}: who posts
-     * one afterwards has it run after this one.
+     * Queues a message without waking the executor. It runs at the next {@link #post} or {@link #wake}, before any
+     * later message.
      */
     void leave(Runnable message) {
         messages.add(message);
@@ -45,7 +47,7 @@ final class Mailbox {
             try {
                 executor.execute(this::turn);
             } catch (RejectedExecutionException e) {
-                // The hub was closed: there is nobody left to tell.
+                // The hub was closed, so no watcher is left to notify.
                 awake.set(false);
                 messages.clear();
             }
@@ -69,7 +71,7 @@ final class Mailbox {
         try {
             message.run();
         } catch (RuntimeException e) {
-            LOG.error("a message of the watch hub failed", e);
+            LOG.error("a task of the watch dispatcher failed", e);
         }
     }
 }

@@ -6,9 +6,10 @@ import java.util.PriorityQueue;
 import java.util.function.LongSupplier;
 
 /**
- * When which watcher has been idle for long enough to be sent progress. Belongs to the dispatcher.
+ * Schedules the periodic progress notifications of idle watchers. Used only by the dispatcher.
  *
- * <p>A watcher has one place in the queue, whatever it receives; whether it was idle is looked up when its time comes.
+ * <p>Each watcher has one entry in the queue, and events do not move it. Whether the watcher was idle is checked when
+ * its entry is due.
  */
 final class ProgressTimes {
     private static final long COARSEST_NANOS = Duration.ofMillis(10).toNanos();
@@ -20,7 +21,9 @@ final class ProgressTimes {
     private final long originNanos;
     private long armedNanos = Long.MAX_VALUE;
 
-    /** @param onTime is scheduled when {@link #run} has something to do */
+    /**
+     * @param onTime is scheduled when {@link #run} has work to do
+     */
     ProgressTimes(LongSupplier nanoClock, WatchTimer timer, Runnable onTime) {
         this.nanoClock = nanoClock;
         this.timer = timer;
@@ -28,7 +31,7 @@ final class ProgressTimes {
         this.originNanos = nanoClock.getAsLong();
     }
 
-    /** Time since the start: unlike the clock itself it never wraps, so that times can be compared. */
+    /** The time since this object was created. Unlike the clock itself it never wraps, so times can be compared. */
     long now() {
         return nanoClock.getAsLong() - originNanos;
     }
@@ -40,7 +43,7 @@ final class ProgressTimes {
         }
     }
 
-    /** Sends progress to the watchers that were idle. */
+    /** Sends progress notifications to the watchers that were idle. */
     void run(long dispatchedRevision, Wake wake) {
         armedNanos = Long.MAX_VALUE;
         long now = now();

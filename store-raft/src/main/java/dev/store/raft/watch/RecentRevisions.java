@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last revisions, without a hole, bounded by bytes: what late watchers read instead of storage. Written by the
- * dispatcher, read by many.
+ * A ring buffer of the latest revisions, without gaps and limited in bytes. Slightly lagging watchers read it instead
+ * of the storage. The dispatcher writes it, and many threads read it.
  */
 final class RecentRevisions {
     private final long maxBytes;
@@ -23,7 +23,7 @@ final class RecentRevisions {
         this.first = lastRevision + 1;
     }
 
-    /** Adds the revision after the last one; forgets the oldest ones past the bound, but never the newest. */
+    /** Adds the next revision. Evicts the oldest revisions beyond the size limit, but never the latest. */
     synchronized void add(SharedRevision revision) {
         if (revision.revision() != first + count) {
             throw new IllegalStateException(
@@ -44,7 +44,7 @@ final class RecentRevisions {
         }
     }
 
-    /** Forgets everything; the next one added is the one after this revision. */
+    /** Clears the ring. The next revision to be added is the one after {@code lastRevision}. */
     synchronized void restart(long lastRevision) {
         ring = new SharedRevision[1024];
         first = lastRevision + 1;
@@ -52,13 +52,14 @@ final class RecentRevisions {
         bytes = 0;
     }
 
-    /** Whether everything from this revision on is remembered. */
+    /** Whether the ring has all revisions from this one onward. */
     synchronized boolean reaches(long revision) {
         return revision >= first;
     }
 
     /**
-     * Revisions from this one on, at most so many; empty if there are none yet, null if they are no longer remembered.
+     * Returns at most {@code max} revisions from this one onward: empty if there are none yet, and null if they were
+     * evicted.
      */
     synchronized @Nullable List<SharedRevision> from(long revision, int max) {
         if (revision < first) {
@@ -82,7 +83,7 @@ final class RecentRevisions {
     private SharedRevision at(long revision) {
         SharedRevision found = ring[slot(revision)];
         if (found == null) {
-            throw new IllegalStateException("revision: " + revision + " is not remembered");
+            throw new IllegalStateException("revision: " + revision + " is not in the ring");
         }
         return found;
     }

@@ -16,16 +16,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The watch hub: hands each applied revision to the watchers that want it, and remembers the last ones in a ring.
+ * The watch hub, which fans out each applied revision to the matching watchers and keeps the latest revisions in a ring
+ * buffer.
  *
- * <p>The apply thread only puts its changes into the mailbox of the one dispatcher. The dispatcher finds the interested
- * watchers through an index and puts references to shared, lazily encoded events into their bounded buffers. A watcher
- * whose buffer is full, or that starts in the past, reads the ring or history on the catch-up threads, page by page, and
- * is made live again by the dispatcher between two revisions. There are no ticks: each step is started by the one before.
+ * <p>The apply thread only posts its changes to the mailbox of the single dispatcher. The dispatcher finds the matching
+ * watchers through an index, and adds references to shared, lazily encoded events to their bounded buffers. A watcher
+ * whose buffer is full, or that starts in the past, reads the ring or the history page by page on the catch-up threads.
+ * The dispatcher then makes it live again between two revisions. Nothing polls: each step is triggered by the previous
+ * one.
  */
 public final class RingWatchHub implements WatchHub, AppliedListener {
     private static final Logger LOG = LoggerFactory.getLogger(RingWatchHub.class);
-    /** Changes that nobody watches wait for the dispatcher up to this size. */
+    /** While there are no watchers, changes are queued up to this size before the dispatcher is woken. */
     private static final long LEFT_BYTES = 256 << 10;
 
     private final WatchSource source;
@@ -43,16 +45,16 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
     private final AtomicBoolean closed = new AtomicBoolean();
     private final AtomicLong fellBehind = new AtomicLong();
 
-    // The dispatcher's own; the revision is read by others.
+    // Used only by the dispatcher, except that other threads read the dispatched revision.
     private final ProgressTimes progressTimes;
     private final List<HubWatcher> progressWaiting = new ArrayList<>();
     private final List<HubWatcher> toWake = new ArrayList<>();
     private InterestIndex index = new InterestIndex();
     private volatile long dispatched;
-    // Whether the dispatched revision says anything: a hub that is made before its keyspace is open knows of none.
+    // Whether the dispatched revision is valid. A hub that is created before its keyspace is open knows no revision.
     private boolean started;
 
-    /** A hub on the given threads, which stay the caller's. */
+    /** Creates a hub on the given threads, which the caller keeps owning. */
     public RingWatchHub(WatchSource source, WatchOptions options, WatchThreads threads) {
         this(source, options, threads, () -> {});
     }
@@ -70,7 +72,7 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
                 new ProgressTimes(threads.nanoClock(), threads.timer(), () -> mailbox.post(this::sendIdleProgress));
     }
 
-    /** A hub on threads of its own, which end when it is closed. */
+    /** Creates a hub with its own threads, which stop when it is closed. */
     public static RingWatchHub start(WatchSource source, WatchOptions options) {
         HubThreads threads = new HubThreads();
         return new RingWatchHub(source, options, threads.asWatchThreads(), threads::shutdown);
@@ -95,7 +97,7 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
         History history = source.history();
         long current = history.currentRevision();
         long compacted = history.compactRevision();
-        // The compaction revision itself can be watched from: its changes are still kept.
+        // A watch may start at the compaction revision itself, whose changes are still available.
         if (spec.startRevision() != 0 && spec.startRevision() < compacted) {
             open.decrementAndGet();
             String message =
@@ -134,7 +136,7 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
         long bytes = 0;
         for (RevisionEvents revision : revisions) {
             if (!revision.isWhole()) {
-                // So large a change is given to watchers a part at a time.
+                // Watchers read such a large revision from the history, in parts.
                 skip(currentRevision);
                 return;
             }
@@ -142,7 +144,7 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
         }
         long size = bytes;
         if (queuedBytes.getAndAdd(size) + size > options.queueBytes() && queuedBytes.get() > size) {
-            // The dispatcher cannot follow: memory stays bounded, and everybody reads these from history.
+            // The dispatcher cannot keep up. To bound memory, all watchers read these revisions from the history.
             queuedBytes.addAndGet(-size);
             skip(currentRevision);
             return;
@@ -151,7 +153,8 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
             queuedBytes.addAndGet(-size);
             applied(revisions, currentRevision);
         });
-        // Who opens a watch after this look wakes the dispatcher; to wake it for nobody costs more than what it does.
+        // A watch that is opened after this check wakes the dispatcher itself. With no watchers, the wakeup costs more
+        // than the work.
         if (open.get() > 0 || queuedBytes.get() > LEFT_BYTES) {
             mailbox.wake();
         }
@@ -163,7 +166,7 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
     }
 
     private void skip(long revision) {
-        // One message is enough for many skips in a row.
+        // One message is enough for several consecutive skips.
         if (skipTo.getAndSet(revision) == 0) {
             mailbox.post(() -> {
                 jump(skipTo.getAndSet(0));
@@ -210,7 +213,7 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
     private void applied(List<RevisionEvents> revisions, long currentRevision) {
         try {
             for (RevisionEvents revision : revisions) {
-                // What lies below was announced before, or skipped: it comes again when the log is replayed.
+                // Earlier revisions were already dispatched or skipped. They arrive again when the log is replayed.
                 if (revision.revision() > dispatched + 1) {
                     jump(revision.revision() - 1);
                 }
@@ -219,8 +222,9 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
                 }
             }
         } catch (RuntimeException e) {
-            // Some watchers got this revision and some did not; each knows for itself, and reads on from history.
-            LOG.error("dispatching revision {} failed; all watchers read history", dispatched + 1, e);
+            // Some watchers got this revision and some did not. Each knows its own position, and continues from the
+            // history.
+            LOG.error("cannot dispatch revision {}; all watchers continue from the history", dispatched + 1, e);
             jump(currentRevision);
         }
         answerProgress();
@@ -246,7 +250,7 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
         dispatched = revision.revision();
     }
 
-    /** Goes on after a revision without having seen what lies before: the watchers read that from history. */
+    /** Skips ahead to a revision without dispatching the earlier ones. The watchers read those from the history. */
     private void jump(long revision) {
         if (revision < dispatched) {
             LOG.debug("revision {} was dispatched already, up to {}", revision, dispatched);
@@ -268,7 +272,8 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
 
     private void opened(HubWatcher watcher) {
         if (!started) {
-            // What the keyspace held when it was opened is announced by nobody: whoever wants that reads history.
+            // The revisions that the keyspace had when it was opened are never dispatched. Watchers read them from the
+            // history.
             jump(currentRevision());
         }
         watcher.lastOfferNanos = progressTimes.now();
@@ -282,7 +287,9 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
         }
     }
 
-    /** Makes a watcher live if the ring holds the little that it lacks; otherwise it goes on reading. */
+    /**
+     * Makes a watcher live if it lacks only a few revisions that are in the ring. Otherwise it continues to catch up.
+     */
     private void join(HubWatcher watcher) {
         long next = watcher.next();
         boolean near = recent.reaches(next) && dispatched - next < options.joinRevisions();
@@ -364,14 +371,14 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
                 try {
                     watcher.signal();
                 } catch (RuntimeException e) {
-                    LOG.error("waking the consumer of a watcher failed", e);
+                    LOG.error("cannot wake the consumer of a watcher", e);
                 }
             }
         }
         toWake.clear();
     }
 
-    /** On any thread. */
+    /** Any thread may call this. */
     private long currentRevision() {
         try {
             return source.history().currentRevision();
@@ -380,7 +387,7 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
         }
     }
 
-    /** What watchers ask for, on any thread. */
+    /** Handles the requests of watchers, on any thread. */
     private final class WatcherSide implements HubWatcher.Hub {
         @Override
         public WatchOptions options() {
@@ -408,7 +415,7 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
         }
     }
 
-    /** What the catch-up threads report. */
+    /** Handles the results of the catch-up threads. */
     private final class ReaderSide implements CatchUp.Arrivals {
         @Override
         public void arrived(HubWatcher watcher) {

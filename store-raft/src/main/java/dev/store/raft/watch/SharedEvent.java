@@ -4,12 +4,12 @@ import com.google.protobuf.ByteString;
 import dev.store.raft.keyspace.KeyEvent;
 import org.jspecify.annotations.Nullable;
 
-/** One event and its encoded forms, each made when first wanted and then shared by all watchers. */
+/** One event with its encoded forms. Each form is created on first use, and then shared by all watchers. */
 final class SharedEvent {
     private final KeyEvent event;
     private volatile @Nullable Form forms;
 
-    /** One of a few: two protocols, with and without the entry before the change. */
+    /** A node in a short list of encoded forms: two protocols, each with and without the previous key-value pair. */
     private record Form(
             EventEncoding encoding,
             boolean previous,

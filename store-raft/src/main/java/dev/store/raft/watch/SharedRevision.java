@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** All events of one revision, as the hub shares them. */
+/** All events of one revision, in the form that the hub shares between watchers. */
 final class SharedRevision {
     private static final int OBJECTS_BYTES = 160;
 
@@ -19,7 +19,7 @@ final class SharedRevision {
         long size = OBJECTS_BYTES;
         for (KeyEvent event : changes.events()) {
             shared.add(new SharedEvent(event));
-            // The record and, once somebody wants it, its encoded form.
+            // Counts the record and its encoded form, which is created on demand.
             size += OBJECTS_BYTES + 2L * event.sizeBytes();
         }
         this.revision = changes.revision();
@@ -35,12 +35,12 @@ final class SharedRevision {
         return events;
     }
 
-    /** Memory that it takes, in bytes. */
+    /** The approximate memory usage in bytes. */
     long bytes() {
         return bytes;
     }
 
-    /** What a watcher with this interest gets of it, or null if that is nothing. */
+    /** The delivery for a watcher with this interest, or null if no event matches. */
     @Nullable
     Delivery matching(Interest interest) {
         List<SharedEvent> wanted = null;

@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a watcher has read its snapshot. Each page is read from a fresh view at the revision of the first one, so that
- * nothing of the storage is held while a slow consumer thinks; the price is that compaction can overtake it.
+ * A watcher's position in its initial snapshot. Each page is read from a new view, at the revision of the first page,
+ * so a slow consumer holds no storage resources. The price is that a compaction can pass that revision.
  */
 final class SnapshotReading {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
@@ -19,7 +19,7 @@ final class SnapshotReading {
     private long revision = -1;
     private @Nullable ByteString after;
 
-    /** The revision that the snapshot shows; -1 before {@link #begin}. */
+    /** The revision of the snapshot; -1 before {@link #begin}. */
     long revision() {
         return revision;
     }
@@ -28,13 +28,13 @@ final class SnapshotReading {
         revision = view.revision();
     }
 
-    /** Reads the next page; the last one is the first that ends the range. */
+    /** Reads the next page. The page that reaches the end of the range is the last. */
     Page read(KeyspaceView view, KeyRange range, int maxBytes) {
         List<ByteString> entries = new ArrayList<>();
         int bytes = 0;
         KeyRange rest = after == null ? range : rest(range, after);
         if (rest == null || revision == 0) {
-            // Nothing is older than the first revision; and 0 would mean the view's own one.
+            // No key exists at revision 0, and a scan would treat 0 as the view's own revision.
             return new Page(new Buffered.Entries(revision, entries, 0), true);
         }
         try (KeyCursor cursor = view.scan(rest, revision)) {
@@ -60,6 +60,6 @@ final class SnapshotReading {
                 : null;
     }
 
-    /** A part of the snapshot, and whether it is the last one. */
+    /** One page of the snapshot, and whether it is the last. */
     record Page(Buffered.Entries entries, boolean last) {}
 }

@@ -7,7 +7,7 @@ import dev.store.raft.keyspace.KeyEvent;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.ScopedKey;
 
-/** Events as {@code store.v1.Event}. */
+/** Encodes events as {@code store.v1.Event}. */
 final class StoreEvents {
     private StoreEvents() {}
 

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** All live watchers with the same interest. Belongs to the dispatcher. */
+/** A group of live watchers with the same {@link Interest}, like etcd's watcher group. Used only by the dispatcher. */
 final class Topic {
     private final Interest interest;
     private final List<HubWatcher> members = new ArrayList<>(1);
@@ -27,7 +27,9 @@ final class Topic {
         members.add(watcher);
     }
 
-    /** Removes a member by moving the last one into its place, so that a walk from last to first goes on undisturbed. */
+    /**
+     * Removes a watcher by moving the last one into its slot, so that an iteration from last to first is not disturbed.
+     */
     void remove(HubWatcher watcher) {
         HubWatcher last = members.remove(members.size() - 1);
         if (last != watcher) {
@@ -37,7 +39,7 @@ final class Topic {
         watcher.topicSlot = -1;
     }
 
-    /** Takes in an event of the revision being dispatched; true if it is the first one. */
+    /** Collects an event of the revision that is being dispatched. Returns true for the first matching event. */
     boolean gather(SharedEvent event) {
         if (!interest.wants(event.event())) {
             return false;
@@ -50,7 +52,7 @@ final class Topic {
         return isFirst;
     }
 
-    /** What was gathered, as one delivery. */
+    /** Returns the collected events as one delivery. */
     Delivery deliver(long revision) {
         if (gathered == null) {
             throw new IllegalStateException("topic: nothing gathered at revision " + revision);

@@ -7,13 +7,13 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What waits in one watcher, in the order in which its consumer must see it. Guarded by the watcher. */
+/** The queue of outputs that wait for one watcher's consumer, in delivery order. Guarded by the watcher. */
 final class WatchBuffer {
     private final Deque<Buffered> waiting = new ArrayDeque<>(2);
     private int deliveries;
     private int bytes;
 
-    // How many events (or entries) of the first element the consumer has taken already.
+    // The number of events or key-value pairs of the first element that the consumer has already taken.
     private int taken;
 
     boolean isEmpty() {
@@ -29,7 +29,7 @@ final class WatchBuffer {
     }
 
     void add(Buffered element) {
-        // Of two progress marks in a row only the later one tells anything.
+        // Of two consecutive progress notifications, only the later one is needed.
         if (isProgress(element) && !waiting.isEmpty() && isProgress(waiting.getLast())) {
             waiting.removeLast();
         }
@@ -40,7 +40,7 @@ final class WatchBuffer {
         }
     }
 
-    /** Whether one more delivery fits. A single one always does, however large. */
+    /** Whether more deliveries fit. A single delivery always fits into an empty buffer, however large it is. */
     boolean fits(int moreDeliveries, long moreBytes, WatchOptions options) {
         if (bytes == 0 && moreDeliveries <= 1) {
             return true;
@@ -56,8 +56,8 @@ final class WatchBuffer {
     }
 
     /**
-     * Drops all events, progress and lagging marks; keeps the rest, and a revision of which the consumer may have taken a
-     * part already, with what is before it.
+     * Drops all events, progress notifications and lagging notifications, and keeps the other outputs. A revision that
+     * the consumer may have partly taken is also kept, with everything before it.
      */
     Dropped dropEvents() {
         long firstRevision = 0;
@@ -83,7 +83,7 @@ final class WatchBuffer {
         return new Dropped(firstRevision, progress);
     }
 
-    /** How many elements there are up to the last one of a revision that comes in parts. */
+    /** The number of elements up to the last one that belongs to a fragmented or partly taken revision. */
     private int begun() {
         int begun = taken > 0 ? 1 : 0;
         int at = 0;
@@ -94,7 +94,7 @@ final class WatchBuffer {
         return begun;
     }
 
-    /** Takes out what makes up the next output, or null if nothing waits. */
+    /** Removes the elements of the next output; null if the buffer is empty. */
     @Nullable
     Taken take(int maxBytes, boolean fragment) {
         Buffered head = waiting.peekFirst();
@@ -185,16 +185,19 @@ final class WatchBuffer {
         return element instanceof Buffered.Mark mark && mark.output() instanceof WatchOutput.Progress;
     }
 
-    /** What was taken out; made into an output outside of any lock, because that may mean encoding. */
+    /**
+     * Elements that were removed from the buffer. They are converted to an output outside any lock, because that may
+     * need encoding.
+     */
     interface Taken {
         WatchOutput output();
     }
 
     /**
-     * What was dropped.
+     * A summary of the dropped elements.
      *
-     * @param firstRevision revision of the first dropped events; 0 if there were none
-     * @param progress whether a progress mark was among it
+     * @param firstRevision the revision of the first dropped events; 0 if there were none
+     * @param progress whether a progress notification was dropped
      */
     record Dropped(long firstRevision, boolean progress) {}
 }

@@ -1,17 +1,17 @@
 package dev.store.raft.watch;
 
 /**
- * Figures of the hub for status and metrics.
+ * Statistics of the watch hub, for the status and for metrics.
  *
- * @param watchers open watchers
- * @param synced watchers that are fed live
- * @param behind watchers that read a snapshot, history or the ring
- * @param fellBehind how often a watcher was too slow for its buffer, since the start
- * @param dispatchedRevision last revision handed to the watchers
- * @param maxLag most revisions by which a watcher is behind
- * @param ringBytes memory of the remembered revisions, in bytes
- * @param ringRevisions how many revisions are remembered
- * @param bufferedBytes what waits in all watchers, in bytes; events that are shared count for each watcher
+ * @param watchers the number of open watchers
+ * @param synced the watchers that receive live events
+ * @param behind the watchers that are reading a snapshot, the history or the ring
+ * @param fellBehind how often a watcher's buffer has overflowed since startup
+ * @param dispatchedRevision the last revision dispatched to the watchers
+ * @param maxLag the largest number of revisions by which a watcher lags
+ * @param ringBytes the memory of the ring of recent revisions, in bytes
+ * @param ringRevisions the number of revisions in the ring
+ * @param bufferedBytes the bytes in all watchers' buffers; a shared event counts once for each watcher
  */
 public record WatchFigures(
         int watchers,

@@ -1,20 +1,20 @@
 package dev.store.raft.watch;
 
-/** Feeds any number of watchers from one stream of applied changes. Safe for use by many threads. */
+/** Fans out one stream of applied changes to any number of watchers. Thread-safe. */
 public interface WatchHub extends AutoCloseable {
     /**
      * Opens a watcher. Its first output is {@link WatchOutput.Created}, or {@link WatchOutput.Canceled} if it cannot be
      * served.
      *
-     * @param onReadable is run whenever {@link Watcher#poll} may have something after it had nothing, so never before the
-     *     first poll; on a thread of the hub, so it must only schedule
+     * @param onReadable runs when {@link Watcher#poll} may have an output after it returned null, and so never before
+     *     the first poll. It runs on a thread of the hub, so it must only schedule work
      */
     Watcher open(WatchSpec spec, Runnable onReadable);
 
-    /** How many watchers are open. */
+    /** The number of open watchers. */
     int size();
 
-    /** What the hub does at present; looks at every watcher. */
+    /** Returns the hub's current statistics. It visits every watcher. */
     WatchFigures figures();
 
     /** Cancels all watchers with {@code NOT_READY}. */

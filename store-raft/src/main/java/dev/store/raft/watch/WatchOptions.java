@@ -3,15 +3,17 @@ package dev.store.raft.watch;
 import dev.store.api.Limits;
 
 /**
- * Bounds of the hub.
+ * The limits of the watch hub.
  *
- * @param ringBytes memory for recent revisions, from which watchers that are a little late are served, in bytes
- * @param queueBytes most bytes of changes that wait for the dispatcher; past it all watchers read history
- * @param bufferRevisions most revisions that wait in one watcher
- * @param bufferBytes most bytes that wait in one watcher; a single larger revision is let in alone
- * @param pageBytes wanted size of one read of history or of a snapshot, in bytes
- * @param joinRevisions a watcher at most this many revisions behind is brought up to date by the dispatcher itself
- * @param watchers most watchers
+ * @param ringBytes the memory for recent revisions, which serve slightly lagging watchers
+ * @param queueBytes the maximum size of the changes that wait for the dispatcher; beyond it, all watchers read the
+ *     history
+ * @param bufferRevisions the maximum number of revisions in one watcher's buffer
+ * @param bufferBytes the maximum size of one watcher's buffer; a single larger revision is accepted into an empty
+ *     buffer
+ * @param pageBytes the target size of one read of the history or of a snapshot
+ * @param joinRevisions the dispatcher itself brings a watcher up to date if it lags by at most this many revisions
+ * @param watchers the maximum number of watchers
  */
 public record WatchOptions(
         long ringBytes,
@@ -22,7 +24,7 @@ public record WatchOptions(
         int joinRevisions,
         int watchers) {
 
-    /** What suits a member with its default heap. */
+    /** The limits for a member with the default heap. */
     public static final WatchOptions DEFAULTS =
             new WatchOptions(16L << 20, 32L << 20, 1_024, 1 << 20, 256 << 10, 512, Limits.WATCHES_PER_MEMBER);
 

@@ -3,19 +3,19 @@ package dev.store.raft.watch;
 import dev.store.api.error.ErrorCode;
 
 /**
- * What comes out of a watcher, in the order in which its consumer must see it.
+ * One output of a watcher. The consumer must pass the outputs on in order.
  *
- * <p>Events and entries are encoded already: each element is the serialized {@code store.v1.Event} or
- * {@code store.v1.KeyValue}, made once and shared by all watchers that receive it.
+ * <p>Events and key-value pairs are already encoded. Each element is a serialized {@code store.v1.Event} or
+ * {@code store.v1.KeyValue}, created once and shared by all watchers that receive it.
  */
 public sealed interface WatchOutput {
-    /** The revision that this output speaks of. */
+    /** The revision that this output refers to. */
     long revision();
 
-    /** The watch exists. */
+    /** The watch was created. */
     record Created(long revision, long startRevision) implements WatchOutput {}
 
-    /** A part of the snapshot. */
+    /** One page of the initial snapshot. */
     record SnapshotEntries(long revision, EncodedList entries) implements WatchOutput {}
 
     /** The snapshot is complete; events after this revision follow. */
@@ -24,20 +24,23 @@ public sealed interface WatchOutput {
     /**
      * Events up to and including a revision.
      *
-     * @param fragment more events of this very revision follow
+     * @param fragment whether more events of the same revision follow
      */
     record Events(long revision, EncodedList events, boolean fragment) implements WatchOutput {}
 
-    /** Every event up to the revision has come out; every later one is greater. */
+    /**
+     * A progress notification: all events up to the revision were delivered, and all later events have a higher
+     * revision.
+     */
     record Progress(long revision) implements WatchOutput {}
 
-    /** The watcher fell behind and now reads history. */
+    /** The watcher fell behind, and now reads the history. */
     record Lagging(long revision, long currentRevision) implements WatchOutput {}
 
     /**
-     * The watch has ended.
+     * The watch was canceled.
      *
-     * @param compactRevision the compaction revision if that is the reason, else 0
+     * @param compactRevision the compaction revision if compaction is the reason; otherwise 0
      */
     record Canceled(long revision, ErrorCode code, String message, long compactRevision) implements WatchOutput {}
 }

@@ -4,16 +4,16 @@ import dev.store.raft.keyspace.History;
 import dev.store.raft.keyspace.KeyspaceView;
 
 /**
- * Where the hub reads what it does not remember. Asked anew for each read, because the keyspace behind it is replaced
- * when a snapshot of another member is installed.
+ * Provides the history and views for data that the hub does not have in memory. The hub calls it for each read, because
+ * the keyspace is replaced when a snapshot from another member is installed.
  *
- * <p>Both methods throw {@link dev.store.api.error.StoreException} with {@code NOT_READY} while there is no keyspace; the
- * hub then tries again a little later.
+ * <p>Both methods throw {@link dev.store.api.error.StoreException} with {@code NOT_READY} while there is no keyspace.
+ * The hub then retries shortly.
  */
 public interface WatchSource {
-    /** Past changes. */
+    /** The history of past changes. */
     History history();
 
-    /** Opens a view of what is applied now; the hub closes it. */
+    /** Opens a view of the currently applied state. The hub closes it. */
     KeyspaceView view();
 }

@@ -5,17 +5,17 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * What a watcher wants to see.
+ * The parameters of a watch.
  *
- * @param range keys
- * @param startRevision first revision, inclusive; 0 for the one after the current revision
- * @param puts whether PUT events are wanted
- * @param deletes whether DELETE events are wanted
- * @param previous whether events carry the entry before the change
+ * @param range the keys to watch
+ * @param startRevision the first revision, inclusive; 0 for the one after the current revision
+ * @param puts whether to deliver PUT events
+ * @param deletes whether to deliver DELETE events
+ * @param previous whether events include the previous key-value pair
  * @param fragment whether one revision may be split over several outputs
- * @param snapshot whether the present entries come first
- * @param progressInterval idle time after which progress is sent; zero for never
- * @param encoding form of the events
+ * @param snapshot whether the current key-value pairs are delivered first
+ * @param progressInterval the idle time after which a progress notification is sent; zero for never
+ * @param encoding the wire format of the events
  */
 public record WatchSpec(
         KeyRange range,

@@ -5,11 +5,12 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
- * What the hub runs on. A test that hands in queues and a clock of its own decides every interleaving.
+ * The executors and the clock that the hub runs on. A test can control every interleaving by passing its own queues and
+ * clock.
  *
- * @param dispatcher runs the one dispatcher, of which no two parts ever run at once; never blocks
- * @param catchUp runs reads of history and of snapshots, which block on storage; a few threads, first come first served
- * @param timer for progress notifications and for retries
+ * @param dispatcher runs the dispatcher's tasks, which never overlap and never block
+ * @param catchUp runs reads of the history and of snapshots, which block on the storage; a few threads, in FIFO order
+ * @param timer schedules progress notifications and retries
  * @param nanoClock monotonic time in ns
  */
 public record WatchThreads(Executor dispatcher, Executor catchUp, WatchTimer timer, LongSupplier nanoClock) {

@@ -2,7 +2,7 @@ package dev.store.raft.watch;
 
 import java.time.Duration;
 
-/** Runs something later. */
+/** Schedules a delayed task for the watch hub. */
 @FunctionalInterface
 public interface WatchTimer {
     /** Runs the task once, on any thread, when the delay has passed. The task never blocks. */

@@ -3,14 +3,14 @@ package dev.store.raft.watch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch, pulled by its consumer. What is not pulled costs bounded memory: past the bound the watcher drops back to
- * reading history, says so by {@link WatchOutput.Lagging}, and misses nothing.
+ * One watch, whose consumer polls for outputs. A slow consumer costs bounded memory. When its buffer is full, the
+ * watcher falls back to reading the history, reports {@link WatchOutput.Lagging}, and misses no event.
  */
 public interface Watcher extends AutoCloseable {
     /**
-     * The next output, or null if there is none now. Called by one thread at a time.
+     * The next output, or null if there is none now. Only one thread may call this at a time.
      *
-     * @param maxBytes wanted size of the encoded events; a single revision may be larger unless the watch allows
+     * @param maxBytes the target size of the encoded events; a single revision may be larger unless the watch allows
      *     fragments
      */
     @Nullable
@@ -19,7 +19,7 @@ public interface Watcher extends AutoCloseable {
     /** Asks for a {@link WatchOutput.Progress} as soon as the watcher is up to date. */
     void requestProgress();
 
-    /** Ends the watch; nothing more comes out of it. */
+    /** Closes the watch. It produces no more outputs. */
     @Override
     void close();
 }

@@ -1,4 +1,4 @@
-/** The watch hub: every applied change, to every watcher that wants it. */
+/** The watch hub, which delivers every applied change to the matching watchers, in order and without gaps. */
 @NullMarked
 package dev.store.raft.watch;
 
