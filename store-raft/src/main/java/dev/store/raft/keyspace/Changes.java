@@ -1,10 +1,8 @@
 package dev.store.raft.keyspace;
 
 import com.google.protobuf.ByteString;
-import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One thread appends to the list while the command is applied. It does not change afterwards.
  */
-final class Changes extends AbstractList<KeyEvent> implements RandomAccess {
+final class Changes extends RevisionEvents.Packed {
     private final long revision;
     private final long atMs;
     private final String by;
@@ -66,7 +64,8 @@ final class Changes extends AbstractList<KeyEvent> implements RandomAccess {
      * Whether the changes can be passed to watchers directly: there are few enough, and all previous records have their
      * values.
      */
-    boolean isWhole() {
+    @Override
+    public boolean isWhole() {
         return whole && changes.size() <= HistoryReader.ORDERED_CHANGES;
     }
 

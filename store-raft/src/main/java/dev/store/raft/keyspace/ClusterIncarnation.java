@@ -1,10 +1,8 @@
 package dev.store.raft.keyspace;
 
 import dev.store.raft.lease.LeaseState;
-import dev.store.raft.storage.OrderedReader;
 import dev.store.raft.v1.Incarnation;
 import dev.store.raft.v1.LogBatch;
-import java.nio.charset.StandardCharsets;
 
 /**
  * Identifies the cluster that a state has belonged to since it was last restored from a backup.
@@ -24,25 +22,6 @@ public record ClusterIncarnation(String clusterId, long firstRevision, long firs
 
     /** The incarnation of a state that was never restored. */
     public static final ClusterIncarnation FIRST = new ClusterIncarnation("", 0, 0);
-
-    static ClusterIncarnation read(OrderedReader reader) {
-        byte[] row = reader.get(Rows.META_INCARNATION);
-        return row == null
-                ? FIRST
-                : new ClusterIncarnation(
-                        new String(row, 16, row.length - 16, StandardCharsets.UTF_8),
-                        Rows.getLong(row, 0),
-                        Rows.getLong(row, 8));
-    }
-
-    byte[] encode() {
-        byte[] id = clusterId.getBytes(StandardCharsets.UTF_8);
-        byte[] row = new byte[16 + id.length];
-        Rows.putLong(row, 0, firstRevision);
-        Rows.putLong(row, 8, firstIndex);
-        System.arraycopy(id, 0, row, 16, id.length);
-        return row;
-    }
 
     /** Whether a lease is from before the restore. */
     public boolean isOlder(LeaseState lease) {

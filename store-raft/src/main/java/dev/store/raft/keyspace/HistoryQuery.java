@@ -11,9 +11,4 @@ package dev.store.raft.keyspace;
  * @param partBytes a larger revision is split, so that it is never in memory as a whole; a part has at least one change
  */
 public record HistoryQuery(
-        KeyRange range, boolean puts, boolean deletes, boolean previous, int pageBytes, int partBytes) {
-
-    boolean wants(LoggedChange change) {
-        return change.current() == null ? deletes : puts;
-    }
-}
+        KeyRange range, boolean puts, boolean deletes, boolean previous, int pageBytes, int partBytes) {}

@@ -83,7 +83,7 @@ final class HistoryReader {
             if (query.range().contains(key)) {
                 byte[] row = rows.value();
                 LoggedChange change = LoggedChange.decode(row);
-                if (query.wants(change)) {
+                if (wants(change)) {
                     held += row.length;
                     places.add(new Place(change.ordinal(), key, held <= query.partBytes() ? change : null));
                 }
@@ -120,13 +120,17 @@ final class HistoryReader {
                 break;
             }
             LoggedChange change = LoggedChange.decode(rows.value());
-            if (query.wants(change) && !add(revision, key, change)) {
+            if (wants(change) && !add(revision, key, change)) {
                 return false;
             }
             valid = rows.next();
         }
         valid = rows.seek(Rows.revisionStart(revision + 1));
         return true;
+    }
+
+    private boolean wants(LoggedChange change) {
+        return change.current() == null ? query.deletes() : query.puts();
     }
 
     private LoggedChange stored(long revision, Place place) {

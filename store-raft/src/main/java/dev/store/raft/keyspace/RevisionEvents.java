@@ -1,6 +1,8 @@
 package dev.store.raft.keyspace;
 
+import java.util.AbstractList;
 import java.util.List;
+import java.util.RandomAccess;
 
 /**
  * All changes of one revision, in the order of the transaction that made them.
@@ -11,7 +13,7 @@ import java.util.List;
 public record RevisionEvents(long revision, List<KeyEvent> events) {
     public RevisionEvents {
         // These events are immutable already, and copying would unpack them.
-        events = events instanceof Changes ? events : List.copyOf(events);
+        events = events instanceof Packed ? events : List.copyOf(events);
         if (events.isEmpty()) {
             throw new IllegalArgumentException("events: none at revision " + revision + " (expected: at least one)");
         }
@@ -22,7 +24,7 @@ public record RevisionEvents(long revision, List<KeyEvent> events) {
      * values here. Watchers then read it from the {@linkplain History history}, which returns it in parts.
      */
     public boolean isWhole() {
-        return !(events instanceof Changes changes) || changes.isWhole();
+        return !(events instanceof Packed packed) || packed.isWhole();
     }
 
     /** The approximate size of all events in bytes. */
@@ -32,5 +34,11 @@ public record RevisionEvents(long revision, List<KeyEvent> events) {
             bytes += event.sizeBytes();
         }
         return bytes;
+    }
+
+    /** A list of events that is no longer modified, and may store them in a compact form that is decoded on access. */
+    public abstract static class Packed extends AbstractList<KeyEvent> implements RandomAccess {
+        /** Whether the events can be passed to watchers directly; see {@link RevisionEvents#isWhole}. */
+        public abstract boolean isWhole();
     }
 }

@@ -57,7 +57,7 @@ public final class StoredKeyspace implements Keyspace {
         this.guard = observers.entries;
         byte[] meta = store.latest().get(Rows.META_STATE);
         this.published = meta == null ? MetaState.EMPTY : MetaState.decode(meta);
-        this.incarnation = ClusterIncarnation.read(store.latest());
+        this.incarnation = IncarnationRow.read(store.latest());
         byte[] format = store.latest().get(Rows.META_FORMAT);
         this.featureLevel = format == null ? FeatureLevel.FIRST : format[0];
         this.leases = LeaseTable.load(store.latest());
@@ -134,7 +134,7 @@ public final class StoredKeyspace implements Keyspace {
         ClusterIncarnation begun = incarnation.after(batch, published.revision(), position.index());
         boolean begins = !begun.equals(incarnation);
         if (begins) {
-            image.put(Rows.META_INCARNATION, begun.encode());
+            image.put(Rows.META_INCARNATION, IncarnationRow.encode(begun));
         }
         MetaState before = begins ? published.leaptTo(begun.firstRevision()) : published;
         boolean stampedInTerm = BatchApplier.isOfTerm(batch.getLeaseTerm(), position);
