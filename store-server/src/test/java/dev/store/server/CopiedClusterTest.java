@@ -37,8 +37,8 @@ class CopiedClusterTest {
                 for (Node node : copy.nodes()) {
                     assertThatThrownBy(() -> copy.restart(node))
                             .hasMessageContaining(
-                                    "runs at " + original.named(node.name()).clientEndpoint())
-                            .hasMessageContaining("one of the two folders is a copy");
+                                    "is already running at " + original.named(node.name()).clientEndpoint())
+                            .hasMessageContaining("one of the two directories is a copy");
                 }
 
                 original.nodes().forEach(Node::stop);

@@ -151,6 +151,6 @@ class WhoAskedTest {
 
         assertThat(lines.list)
                 .extracting(ILoggingEvent::getFormattedMessage)
-                .containsExactly("handed leadership over: for=anonymous from=" + CLIENT + " interface=store.v1");
+                .containsExactly("transferred leadership: for=anonymous from=" + CLIENT + " interface=store.v1");
     }
 }

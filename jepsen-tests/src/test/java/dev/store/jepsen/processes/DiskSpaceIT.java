@@ -86,7 +86,7 @@ class DiskSpaceIT {
 
             Await.until(Await.PATIENCE, "a rejected write", () -> refused(client));
             assertThat(node.client().status().getProblemsList())
-                    .anyMatch(problem -> problem.contains("MiB free") && problem.contains("nothing more is stored"));
+                    .anyMatch(problem -> problem.contains("MiB free") && problem.contains("writes that add data are rejected"));
             client.kv().delete("before").join();
 
             node.disk().free();

@@ -36,7 +36,7 @@ class FailoverIT {
         });
 
         System.out.println("longest gap between acknowledged writes, SIGTERM of the leader: " + gap.toMillis() + " ms");
-        assertThat(leader.logTail(200)).contains("leadership handed over");
+        assertThat(leader.logTail(200)).contains("leadership transferred");
         assertThat(gap).isLessThan(Duration.ofSeconds(30));
     }
 

@@ -108,7 +108,7 @@ class IdentityIT {
         Await.until(
                 Await.PATIENCE, "the problem in the status", () -> third.client().status().getProblemsList().stream()
                         .anyMatch(problem ->
-                                problem.contains("\"" + replaced.name() + "\" is not who runs at its address")));
+                                problem.contains("\"" + replaced.name() + "\" is not running at its address")));
         assertThatThrownBy(() -> get(third.client())).hasMessageContaining("no leader");
 
         replaced.kill();
@@ -139,7 +139,7 @@ class IdentityIT {
         other.start();
         assertThat(other.awaitExit(Await.PATIENCE)).isEqualTo(DATA_REFUSED);
         assertThat(other.logTail(5))
-                .contains("member \"" + running.name() + "\" of this cluster runs at " + running.clientEndpoint());
+                .contains("member \"" + running.name() + "\" of this cluster is already running at " + running.clientEndpoint());
     }
 
     private static void othersAreFoundWhereTheyAre(Cluster cluster, List<Node> moved) {

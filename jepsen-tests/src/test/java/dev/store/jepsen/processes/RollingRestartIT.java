@@ -58,7 +58,7 @@ class RollingRestartIT {
     }
 
     private static int handOvers(Node node) {
-        return node.logTail(Integer.MAX_VALUE).split("leadership handed over", -1).length - 1;
+        return node.logTail(Integer.MAX_VALUE).split("leadership transferred", -1).length - 1;
     }
 
     private static Set<String> keys(StoreClient client) {

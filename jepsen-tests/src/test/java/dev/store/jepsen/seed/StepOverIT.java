@@ -66,7 +66,7 @@ class StepOverIT {
             }
             MemberHashes.requireEqual(cluster, Await.PATIENCE);
             assertThat(cluster.nodes()).allSatisfy(node -> assertThat(node.logTail(Integer.MAX_VALUE))
-                    .contains("log entry " + entry + " is stepped over"));
+                    .contains("log entry " + entry + " is skipped"));
         }
     }
 

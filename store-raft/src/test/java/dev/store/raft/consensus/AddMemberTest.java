@@ -35,7 +35,7 @@ class AddMemberTest {
     @TempDir
     Path folder;
 
-    /** Ratis stopped sending to every member that was ever a learner when another one could not be reached. */
+    /** Regression: Ratis stopped replicating to every former learner when another new member was unreachable. */
     @Test
     void memberThatOnceWasALearnerIsStillSentTheLogWhenAnotherCannotBeAdded() throws IOException {
         try (Cluster cluster = Cluster.start(folder, 3)) {
@@ -63,7 +63,7 @@ class AddMemberTest {
             refused(
                     ErrorCode.LEARNER_NOT_READY,
                     () -> change(cluster, asked, add("n4", "127.0.0.1:1", "client-of-n4:1")));
-            // Entries are written while the change is under way, or Ratis may wait for ever.
+            // Keep writing while the change is in progress, or Ratis may wait forever.
             assertThat(cluster.log(asked).getCommittedIndex()).isGreaterThan(committed);
 
             String third = List.of("n1", "n2", "n3").stream()
@@ -76,7 +76,10 @@ class AddMemberTest {
         }
     }
 
-    /** As after a restore: Ratis committed nothing by the second one's word while the third was being added. */
+    /**
+     * As after a restore. Regression: Ratis ignored the second member's acknowledgements while the third was being
+     * added.
+     */
     @Test
     void clusterThatGrowsFromOneMemberTakesWritesWhileTheThirdIsAdded() {
         try (Cluster cluster = Cluster.start(folder, 1)) {
@@ -117,7 +120,7 @@ class AddMemberTest {
 
             var first = older.setConfiguration(add);
             Cluster.await(
-                    "n2 to be told", () -> !cluster.node("n2").parts().fatal.isEmpty());
+                    "n2 to report a fatal error", () -> !cluster.node("n2").parts().fatal.isEmpty());
             assertThat(cluster.node("n2").parts().fatal.get(0)).contains("start it again");
             cluster.stop("n2");
             cluster.restart("n2");
@@ -179,15 +182,15 @@ class AddMemberTest {
         }
     }
 
-    /** It had received configurations in which it is not, and took itself for one that was removed. */
+    /** Regression: the node had received configurations without itself, and concluded that it was removed. */
     @Test
     void joinerThatTheLeaderGaveUpWaitingForStaysAndCanBeAdded() {
         // One voter remains, which cannot lose its leadership however busy the machine is.
         try (Cluster cluster = Cluster.start(folder, 2)) {
             String asked = cluster.leader();
             String gone = cluster.follower();
-            // Each fills most of a message: the joiner gets what is before the second one, but not the last
-            // configuration, which it needs to count as caught up.
+            // Each entry fills most of a message. The joining node gets the entries before the second one, but not the
+            // last configuration, which it needs to count as caught up.
             cluster.put(asked, "k", "x".repeat(3 << 20));
             long before = cluster.log(asked).getCommittedIndex();
             cluster.put(asked, "k", "y".repeat(3 << 20));
@@ -202,7 +205,7 @@ class AddMemberTest {
             isRefusal(ErrorCode.LEARNER_NOT_READY, refusal);
             long silent = System.nanoTime();
             Cluster.await(
-                    "the silence after which a removed member stops",
+                    "the timeout after which a removed member stops",
                     () -> System.nanoTime() - silent > 4_000_000_000L);
             assertThat(cluster.node("n4").parts().fatal).isEmpty();
 
@@ -213,7 +216,7 @@ class AddMemberTest {
         }
     }
 
-    /** Ratis gives a new member three election timeouts for its first answer. */
+    /** Ratis gives a new member three election timeouts for its first response. */
     @Test
     void joinerThatLivesButIsSlowToAnswerIsWaitedForAgain() {
         try (Cluster cluster = Cluster.start(folder, 1)) {
@@ -222,7 +225,7 @@ class AddMemberTest {
             cluster.partition().mute("n2");
             long start = System.nanoTime();
             CompletableFuture<Void> added = cluster.replica("n1").changeMembership(add(cluster.address("n2")));
-            Cluster.await("Ratis to give it up", () -> System.nanoTime() - start > 4_000_000_000L);
+            Cluster.await("Ratis to time out on the new member", () -> System.nanoTime() - start > 4_000_000_000L);
 
             assertThat(added).isNotDone();
             cluster.partition().heal();

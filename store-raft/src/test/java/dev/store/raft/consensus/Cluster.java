@@ -39,7 +39,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.util.ExitUtils;
 
-/** Replicas in this process, over real sockets and files, whose links can be cut. */
+/** A test cluster of replicas in this process, with real sockets and files, and with network partitions. */
 public final class Cluster implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofSeconds(20);
 
@@ -57,7 +57,7 @@ public final class Cluster implements AutoCloseable {
     final Map<String, PeerAddress> addresses = new ConcurrentHashMap<>();
     final Map<String, Node> nodes = new ConcurrentHashMap<>();
     UnaryOperator<ReplicaOptions> tuning = options -> options;
-    /** What a member of some name answers to others. */
+    /** Replaces the RPC handlers that a named member exposes to the others. */
     volatile BiFunction<String, MemberCalls, MemberCalls> calls = (name, itself) -> itself;
 
     private final Partition partition = new Partition();
@@ -66,7 +66,7 @@ public final class Cluster implements AutoCloseable {
         this.folder = folder;
     }
 
-    /** One running member, with what it was given. */
+    /** One running member, with its dependencies. */
     record Node(RatisReplica replica, TestParts parts) {}
 
     /** Starts members that form a new cluster. */
@@ -80,7 +80,7 @@ public final class Cluster implements AutoCloseable {
         return cluster.start(size);
     }
 
-    /** Options with which a few dozen puts make a snapshot and purge the log. */
+    /** Options with which a few dozen puts trigger a snapshot and purge the log. */
     static ReplicaOptions tiny(ReplicaOptions options) {
         return new ReplicaOptions(
                 options.self(),
@@ -92,7 +92,7 @@ public final class Cluster implements AutoCloseable {
                 options.batching());
     }
 
-    /** Options with which a thousand entries are soon written: many are synced together. */
+    /** Options with which a thousand entries are written quickly, because many are synced together. */
     static ReplicaOptions entryForEachCommand(ReplicaOptions options) {
         ReplicaOptions.Batching usual = options.batching();
         return new ReplicaOptions(
@@ -124,7 +124,7 @@ public final class Cluster implements AutoCloseable {
                 name, n -> new PeerAddress(n, "127.0.0.1:" + freePort(), "client-of-" + n + ":1"));
     }
 
-    /** Gives a member other addresses, for when it is started again. */
+    /** Gives a member new addresses for its next start. */
     void move(String name) {
         PeerAddress old = address(name);
         int number = Integer.parseInt(
@@ -132,7 +132,7 @@ public final class Cluster implements AutoCloseable {
         addresses.put(name, new PeerAddress(name, "127.0.0.1:" + freePort(), "client-of-" + name + ":" + (number + 1)));
     }
 
-    /** The addresses of all members there ever were, in order of name. */
+    /** The addresses of all current and former members, sorted by name. */
     List<PeerAddress> all() {
         return addresses.values().stream()
                 .sorted(Comparator.comparing(PeerAddress::name))
@@ -154,7 +154,7 @@ public final class Cluster implements AutoCloseable {
         return node;
     }
 
-    /** Starts a member again on its folder. */
+    /** Starts a member again on its data directory. */
     Node restart(String name) {
         return start(address(name), List.of());
     }
@@ -173,7 +173,7 @@ public final class Cluster implements AutoCloseable {
     Node node(String name) {
         Node node = nodes.get(name);
         if (node == null) {
-            throw new IllegalArgumentException(name + " does not run");
+            throw new IllegalArgumentException(name + " is not running");
         }
         return node;
     }
@@ -182,7 +182,7 @@ public final class Cluster implements AutoCloseable {
         return node(name).replica();
     }
 
-    /** The name of the member that leads now, as it says itself. */
+    /** The name of the member that currently reports itself as the leader. */
     String leader() {
         String[] found = new String[1];
         await("a leader", () -> {
@@ -215,12 +215,12 @@ public final class Cluster implements AutoCloseable {
         return get(replica(member).propose(put(key, value)));
     }
 
-    /** Has leadership handed to a voter, or any other if the name is empty; asked again where a busy machine is late. */
+    /** Transfers leadership to a voter, or to any other if the name is empty. Retries on a busy machine. */
     String transferLeadership(String member, String name) {
-        return surely("a transfer of leadership", () -> get(replica(member).transferLeadership(name)));
+        return surely("a leadership transfer", () -> get(replica(member).transferLeadership(name)));
     }
 
-    /** Puts again and again until the outcome is known. */
+    /** Retries a put until its outcome is known. */
     void putSurely(String member, String key, String value) {
         surely("a put", () -> put(member, key, value));
     }
@@ -241,7 +241,7 @@ public final class Cluster implements AutoCloseable {
         return answer.get(0);
     }
 
-    /** Puts until a member has taken a snapshot past an index and dropped the log before it. */
+    /** Puts until a member has taken a snapshot past an index and purged the log before it. */
     void putUntilPurged(String member, long index) {
         long deadline = System.nanoTime() + 2 * PATIENCE.toNanos();
         String value = "x".repeat(2_000);
@@ -285,7 +285,7 @@ public final class Cluster implements AutoCloseable {
         } catch (ExecutionException e) {
             throw GrpcErrors.fromGrpc(e);
         } catch (TimeoutException | InterruptedException e) {
-            throw new AssertionError("no answer within " + PATIENCE, e);
+            throw new AssertionError("no response within " + PATIENCE, e);
         }
     }
 
@@ -300,8 +300,8 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * A free port, never given out before. It lies below the range from which the kernel takes ports of outgoing
-     * connections, and in this JVM's part of it, so that a member that is started again finds its port free.
+     * Returns a free port that was never returned before. It is below the kernel's ephemeral port range, and in this
+     * JVM's own range, so a restarted member finds its port free.
      */
     static int freePort() {
         return FreePorts.next(NEXT_PORT::getAndIncrement);
@@ -313,7 +313,7 @@ public final class Cluster implements AutoCloseable {
         nodes.values().parallelStream().forEach(node -> node.replica().close());
     }
 
-    /** Calls between members go straight to the other replica, unless the link is cut. */
+    /** Delivers RPCs between members directly to the other replica, unless the two are partitioned. */
     private final class Links implements Members {
         private final String from;
 

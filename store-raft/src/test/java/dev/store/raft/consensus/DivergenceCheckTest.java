@@ -9,6 +9,7 @@ import dev.store.raft.v1.StateHashes;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link DivergenceCheck}. */
 class DivergenceCheckTest {
     private static final List<IndexHash> OURS =
             List.of(new IndexHash(7, 70), new IndexHash(8, 80), new IndexHash(9, 90));

@@ -20,6 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests {@link EntryUnderWay}. */
 class EntryUnderWayTest {
     private static final LogBatch DEADLY = batch("deadly", 1_002);
 
@@ -36,8 +37,8 @@ class EntryUnderWayTest {
             assertThatThrownBy(() -> replay(guard(""))).isInstanceOf(OutOfMemoryError.class);
         }
         assertThat(warnings).hasSize(2);
-        assertThat(warnings.get(0)).contains("log entry " + name + " again", "ended last time", "deadly");
-        assertThat(warnings.get(1)).contains("ended the last 2 times");
+        assertThat(warnings.get(0)).contains("log entry " + name + " again", "crashed while applying it last time", "deadly");
+        assertThat(warnings.get(1)).contains("crashed while applying it the last 2 times");
     }
 
     @Test
@@ -54,7 +55,7 @@ class EntryUnderWayTest {
     void nothingIsNamedAfterAnEntryThatWasApplied() {
         replay(guard("2@1002"));
         replay(guard("2@1002"));
-        assertThat(warnings).hasSize(2).allMatch(line -> line.contains("is stepped over"));
+        assertThat(warnings).hasSize(2).allMatch(line -> line.contains("is skipped"));
     }
 
     @Test
@@ -85,7 +86,7 @@ class EntryUnderWayTest {
                 .build();
     }
 
-    /** Stands for a process that lacks the memory for one key. */
+    /** Simulates a process that runs out of memory on one key. */
     private record Mortal() implements AppliedListener {
         @Override
         public void onApplied(List<RevisionEvents> revisions, long currentRevision, long compactRevision) {

@@ -95,7 +95,9 @@ class InterruptedCatchUpTest {
         assertThat(learner.division().getRaftConf()).as("after %s", installed).isEqualTo(current);
     }
 
-    /** A retry that ran under Ratis' lock would wait for another thread that needs the lock, and stop the leader for good. */
+    /**
+     * A retry that ran under Ratis' lock would wait for another thread that needs the lock, and deadlock the leader.
+     */
     @Test
     void whatFollowsAFailedChangeDoesNotRunUnderTheLockOfRatis() {
         cluster.partition().mute("n2");

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests {@link LevelSurvey}. */
 @Timeout(90)
 class LevelSurveyTest {
     private final AtomicInteger asked = new AtomicInteger();
@@ -26,13 +27,13 @@ class LevelSurveyTest {
         try (cluster) {
             cluster.start(3);
             cluster.transferLeadership("n1", "n1");
-            // The leader asks n3, and the others compare hashes with it; by then each has done so several times.
+            // The leader polls n3, and the others compare hashes with it. By then each has done so several times.
             Cluster.await("n3 to be asked", () -> asked.get() > 9);
             cluster.putSurely("n1", "k", "by the old rules");
             assertThat(level(cluster, cluster.leader())).isEqualTo(FeatureLevel.FIRST);
 
             cluster.calls = (name, member) -> member;
-            Cluster.await("the new rules", () -> {
+            Cluster.await("the new feature level", () -> {
                 cluster.putSurely("n1", "k", "value");
                 return cluster.nodes.keySet().stream().allMatch(name -> level(cluster, name) == FeatureLevel.NEWEST);
             });

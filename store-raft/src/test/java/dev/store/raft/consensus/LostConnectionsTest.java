@@ -35,7 +35,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Connections between members that break or fall silent, with a proxy in front of each Raft port. */
+/** Connections between members that break or stop carrying data, with a proxy in front of each Raft port. */
 @Timeout(90)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LostConnectionsTest {
@@ -129,7 +129,7 @@ class LostConnectionsTest {
         Replies replies = new Replies(log);
         long index;
         try {
-            // The log's writer needs this lock after each sync, so it stands still after one more entry.
+            // The log writer needs this lock after each sync, so it blocks after one more entry.
             synchronized (RatisInternals.read(writer, writer.getClass(), "writeTasks")) {
                 cluster.put(leader, "stalls the writer", "v");
                 Cluster.await(
@@ -160,7 +160,7 @@ class LostConnectionsTest {
         Replies replies = new Replies(log);
         long change;
         try {
-            // While the writer stands still, the follower commits nothing, and so accepts the old entry.
+            // While the writer is blocked, the follower commits nothing, and so accepts the old entry.
             synchronized (RatisInternals.read(writer, writer.getClass(), "writeTasks")) {
                 cluster.put(leader, "stalls the writer", "v");
                 Cluster.await(

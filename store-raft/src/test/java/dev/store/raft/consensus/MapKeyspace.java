@@ -38,8 +38,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A keyspace in memory that understands puts, for tests of what lies around it. Like the real one it forgets at a crash
- * what was not flushed, and keeps its position with its data.
+ * An in-memory keyspace that supports only puts, for tests of the surrounding code. Like the real one, it loses
+ * unflushed data in a crash, and stores its log position with its data.
  */
 final class MapKeyspace implements Keyspace {
     private static final int HASHES = 64;
@@ -82,12 +82,12 @@ final class MapKeyspace implements Keyspace {
         broken = true;
     }
 
-    /** Makes this replica differ from the others. */
+    /** Makes this replica diverge from the others. */
     synchronized void corrupt() {
         hash ^= 0x5555;
     }
 
-    /** Entries that came again and were skipped. */
+    /** The number of replayed entries that were skipped. */
     synchronized int skipped() {
         return skipped;
     }

@@ -51,7 +51,7 @@ class MembershipTest {
             Cluster.await(
                     lost + " to be a follower",
                     () -> cluster.replica(lost).info().role() == MemberRole.MEMBER_ROLE_FOLLOWER);
-            // It is needed for the majority now.
+            // This member is now needed for the majority.
             String third = List.of("n1", "n2", "n3").stream()
                     .filter(name -> !name.equals(asked) && !name.equals(lost))
                     .findFirst()
@@ -63,7 +63,7 @@ class MembershipTest {
         }
     }
 
-    /** One that joined, and one with which the cluster began. */
+    /** Covers a member that joined later and a founding member. */
     @Test
     void memberThatIsStartedToJoinWithAnEmptyFolderIsPutInItsOldPlace() throws IOException {
         try (Cluster cluster = Cluster.start(folder, 2)) {
@@ -99,7 +99,7 @@ class MembershipTest {
         });
     }
 
-    /** Votes and what was acknowledged are in a folder, not in a name. */
+    /** Votes and acknowledgements belong to a data directory, not to a name. */
     @Test
     void oldFolderOfAReplacedMemberIsNotTakenForItsSuccessor() throws IOException {
         try (Cluster cluster = Cluster.start(folder, 3)) {
@@ -206,7 +206,7 @@ class MembershipTest {
         }
     }
 
-    /** The leader's memory of a follower is some heartbeats old: it must ask. */
+    /** The leader's state for a follower is some heartbeats old, so it must probe the follower. */
     @Test
     void voterThatIsNeededCannotBeRemovedRightAfterAnotherDied() {
         try (Cluster cluster = Cluster.start(folder, 3)) {
@@ -225,7 +225,7 @@ class MembershipTest {
                             MembershipChange.newBuilder().setRemove(alive).build()))
                     .isInstanceOfSatisfying(
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSAFE_MEMBERSHIP))
-                    .hasMessageContaining("[" + leader + "], who answer, and [" + dead + "], who do not");
+                    .hasMessageContaining("[" + leader + "], which respond, and [" + dead + "], which do not");
             assertThat(cluster.replica(leader).info().members()).hasSize(3);
 
             change(

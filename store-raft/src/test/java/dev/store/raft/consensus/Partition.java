@@ -12,8 +12,8 @@ import org.apache.ratis.util.CodeInjectionForTesting;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts links between members of this process, in Ratis' own test hooks: what a member receives over a cut link is thrown
- * away. The hooks are global, so tests with clusters run one after the other.
+ * Partitions members in this process, through Ratis' own test hooks: a message that arrives over a cut link is dropped.
+ * The hooks are global, so tests with clusters run one at a time.
  */
 final class Partition {
     private static final List<String> HOOKS = List.of(
@@ -23,7 +23,7 @@ final class Partition {
             "RaftServerImpl.startLeaderElection");
 
     private static final Set<String> CUT = ConcurrentHashMap.newKeySet();
-    /** Who gets no entries after which index. */
+    /** For each starved member, the index after which it receives no entries. */
     private static final Map<String, Long> STARVED = new ConcurrentHashMap<>();
 
     private static final Set<String> MUTED = ConcurrentHashMap.newKeySet();
@@ -53,22 +53,22 @@ final class Partition {
         return false;
     }
 
-    /** Lets a member have heartbeats, but no more entries. */
+    /** Lets a member receive heartbeats, but no more entries. */
     void starve(String member) {
         starve(member, -1);
     }
 
-    /** Lets a member have heartbeats, but no entries past an index. */
+    /** Lets a member receive heartbeats, but no entries past an index. */
     void starve(String member, long lastIndex) {
         STARVED.put(member, lastIndex);
     }
 
-    /** Has a member answer calls, but none of the log's messages. */
+    /** Lets a member respond to RPCs, but not to Raft messages. */
     void mute(String member) {
         MUTED.add(member);
     }
 
-    /** Cuts one member off from all others, both ways. */
+    /** Isolates one member from all others, in both directions. */
     void isolate(String member, Iterable<String> others) {
         for (String other : others) {
             if (!other.equals(member)) {

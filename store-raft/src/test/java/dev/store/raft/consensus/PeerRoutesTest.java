@@ -10,12 +10,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests {@link PeerRoutes}. */
 @Timeout(60)
 class PeerRoutesTest {
     @TempDir
     Path folder;
 
-    /** What is called is not public in Ratis: another version may lack it. */
+    /** The method that this calls is private in Ratis, and another version may lack it. */
     @Test
     void eachMemberCanBeDialedAgainWhetherItAnswersOrNot() {
         try (Cluster cluster = Cluster.start(folder, 3)) {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Regression test for a deadlock of Ratis when a learner is promoted. */
 @Timeout(120)
 class PromotionTest {
     @Test

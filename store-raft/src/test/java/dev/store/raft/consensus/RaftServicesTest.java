@@ -21,9 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests that the Raft port refuses the client and admin protocols of Ratis. */
 @Timeout(60)
 class RaftServicesTest {
-    /** No message of Ratis: whoever reads it complains of that. */
+    /** Not a valid Ratis message, so any code that parses it fails. */
     private static final byte[] GARBAGE = {-1, -1, -1, -1};
 
     @TempDir

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests reads, writes, restarts and leader changes on clusters of real replicas. */
 @Timeout(60)
 class RatisReplicaTest {
     @TempDir
@@ -117,7 +118,7 @@ class RatisReplicaTest {
             for (int i = 0; i < 20; i++) {
                 cluster.put("n1", "k" + i, "v" + i);
             }
-            // As a background flush would: part of what the log holds is in the state already.
+            // Simulates a background flush: part of the log is already in the stored state.
             cluster.node("n2").parts().keyspace().flush();
 
             List.of("n1", "n2", "n3").forEach(cluster::stop);
@@ -155,7 +156,7 @@ class RatisReplicaTest {
 
     @Test
     void aLeaderWhosePortIsClosedIsGivenUpLongBeforeTheElectionTimeout() throws Exception {
-        // By its own timeout a follower would campaign after a minute.
+        // By its own timeout, a follower would start an election after a minute.
         Timings timings = new Timings(Duration.ofSeconds(1), Duration.ofSeconds(120), Duration.ofSeconds(130));
         try (Cluster cluster = Cluster.start(folder, 3, options -> withTimings(options, timings))) {
             String first = cluster.leader();
@@ -166,7 +167,7 @@ class RatisReplicaTest {
             List<String> others = cluster.nodes.keySet().stream()
                     .filter(name -> !name.equals(first))
                     .toList();
-            Cluster.await("a campaign", () -> campaigns(cluster, others) == 1);
+            Cluster.await("an election", () -> campaigns(cluster, others) == 1);
             cluster.stop(first);
             assertThat(cluster.leader()).isIn(others);
             assertThat(cluster.read(others.get(0), "k")).isEqualTo("v");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link Readiness}. */
 class ReadinessTest {
     private final Readiness readiness = new Readiness();
     private long millis;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member is known by who it is, not by where it was. */
+/** Moving members to new addresses. A member is identified by its data directory, not by its address. */
 @Timeout(90)
 class RelocationTest {
     @TempDir
@@ -44,7 +44,7 @@ class RelocationTest {
         }
     }
 
-    /** There is no majority, and so no leader, until the other one knows where it is. */
+    /** There is no majority, and so no leader, until the other member learns the new address. */
     @Test
     void oneOfTwoMayBeMoved() {
         try (Cluster cluster = Cluster.start(folder, 2)) {
@@ -83,14 +83,14 @@ class RelocationTest {
             awaitListed(cluster);
             assertThat(cluster.read("n1", "k")).isEqualTo("v");
             cluster.putSurely("n3", "k", "w");
-            // Whoever starts again knows it from the configuration, whatever the settings say.
+            // A restarted member reads the addresses from the configuration, whatever its settings say.
             cluster.stop("n2");
             cluster.restart("n2");
             assertThat(cluster.read("n2", "k")).isEqualTo("w");
         }
     }
 
-    /** One of the two is started on a copy of the other's folder, and both could vote. */
+    /** One of the two nodes is started on a copy of the other's data directory, and both could vote. */
     @Test
     void memberIsNowhereElseWhileItRuns() {
         try (Cluster cluster = Cluster.start(folder, 2)) {
@@ -105,7 +105,7 @@ class RelocationTest {
                 assertThatThrownBy(() ->
                                 Cluster.get(cluster.replica(asked).localCalls().changeMembership(elsewhere)))
                         .isInstanceOf(StoreException.class)
-                        .hasMessageContaining("member \"n1\" of this cluster runs at client-of-n1:1");
+                        .hasMessageContaining("member \"n1\" of this cluster is already running at client-of-n1:1");
             }
             assertThat(cluster.replica("n2").info().members().get(0).clientEndpoint())
                     .isEqualTo("client-of-n1:1");
@@ -121,7 +121,7 @@ class RelocationTest {
         Cluster.get(cluster.replica("n1").changeMembership(change));
     }
 
-    /** Waits until all members say of all members where they are, and prefer nobody as a leader. */
+    /** Waits until every member's configuration has all new addresses, and no leader priorities. */
     private static void awaitListed(Cluster cluster) {
         Cluster.await("the new addresses", () -> cluster.nodes.values().stream().allMatch(node -> {
             List<MemberAddress> members = node.replica().info().members();

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests taking, installing and restoring snapshots on clusters of real replicas. */
 @Timeout(90)
 class SnapshotTest {
     private static final ReadOptions LOCAL = ReadOptions.newBuilder()
@@ -61,7 +62,7 @@ class SnapshotTest {
             long seen = cluster.replica(away).info().appliedIndex();
 
             cluster.partition().isolate(away, cluster.nodes.keySet());
-            // Purging does not wait for the member that is away.
+            // Purging does not wait for the member that is down.
             cluster.putUntilPurged(leader, seen + 1);
             cluster.put(leader, "k", "after");
             try (KeyspaceView old = Cluster.get(cluster.replica(away).read(LOCAL, Duration.ofSeconds(1)))) {
@@ -85,7 +86,7 @@ class SnapshotTest {
         try (Cluster cluster = Cluster.start(folder, 1, Cluster::tiny)) {
             cluster.leader();
             cluster.putUntilPurged("n1", 0);
-            // As a background flush would: the state is ahead of the newest snapshot, behind the log.
+            // Simulates a background flush: the state is ahead of the latest snapshot, but behind the log.
             cluster.put("n1", "k", "flushed");
             cluster.node("n1").parts().keyspace().flush();
             cluster.put("n1", "k", "not flushed");
@@ -156,7 +157,7 @@ class SnapshotTest {
             cluster.put("n1", "k", "v");
             cluster.node("n1").parts().keyspace().flush();
             cluster.stop("n1");
-            // The process died while Ratis replaced the folder of snapshots.
+            // The process died while Ratis replaced the snapshot directory.
             Files.move(folder.resolve("n1/snapshots"), folder.resolve("n1/snapshots.tmp2026"));
 
             cluster.restart("n1");
@@ -197,9 +198,9 @@ class SnapshotTest {
             cluster.put(leader, "k", "v");
             Path data = folder.resolve(member);
             long committed = cluster.replica(leader).info().committedIndex();
-            Cluster.await("a note of the commit index", () -> CommitIndexNote.read(data) >= committed);
+            Cluster.await("the commit index marker", () -> CommitIndexNote.read(data) >= committed);
             cluster.stop(member);
-            // The state of a member that was killed: nothing of it was flushed.
+            // The state of a member that was killed before any flush.
             Folders.delete(data.resolve("db"));
             for (Path open : logs(data)) {
                 Files.write(open, new byte[4096]);
@@ -207,7 +208,7 @@ class SnapshotTest {
 
             assertThatThrownBy(() -> cluster.restart(member))
                     .isInstanceOf(ReplicaException.class)
-                    .hasMessageContaining("this member knew as committed")
+                    .hasMessageContaining("this member has recorded commit index")
                     .hasMessageContaining("add the member again");
         }
     }
@@ -238,7 +239,7 @@ class SnapshotTest {
             assertThat(written.bytes()).isEqualTo(Files.size(file));
             assertThatThrownBy(() ->
                             SnapshotRestore.restore(file, "n1", old.groupId, folder.resolve("same"), Clock.systemUTC()))
-                    .hasMessageContaining("expected: a new one");
+                    .hasMessageContaining("expected: a new id");
         }
 
         try (Cluster restored = new Cluster(folder.resolve("new"))) {
@@ -308,7 +309,7 @@ class SnapshotTest {
             }
         }
 
-        // A few bytes of the zip's own bookkeeping (time stamps, for one) do not matter; those of the state all do.
+        // A few bytes of the zip's own metadata, such as timestamps, do not matter. All bytes of the state do.
         assertThat(accepted).hasSizeLessThan(4);
     }
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
+/** Tests {@link StartChecks}. */
 class StartChecksTest {
     @TempDir
     Path folder;

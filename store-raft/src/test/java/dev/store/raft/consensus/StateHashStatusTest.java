@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests that a status reports the state hash together with its applied index. */
 @Timeout(90)
 class StateHashStatusTest {
     @Test

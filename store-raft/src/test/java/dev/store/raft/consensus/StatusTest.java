@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link Status}. */
 class StatusTest {
     private static final long NOW = 1_800_000_000_000L;
 

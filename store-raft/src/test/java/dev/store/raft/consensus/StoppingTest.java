@@ -11,12 +11,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Regression test for a deadlock of Ratis when a member shuts down. */
 @Timeout(60)
 class StoppingTest {
     @TempDir
     Path folder;
 
-    /** Whoever waits for that thread with the lock in hand may wait for ever, since the thread takes the lock too. */
+    /** Joining that thread while holding the lock may deadlock, because the thread takes the same lock. */
     @Test
     void theThreadThatEvictsSegmentsIsEndedWithoutTheLockOfTheLog() {
         try (Cluster cluster = Cluster.start(folder, 1)) {
@@ -30,7 +31,7 @@ class StoppingTest {
             CompletableFuture<Void> stopped;
             try (AutoCloseableLock held = ((RaftLogBase) division.getRaftLog()).writeLock()) {
                 stopped = CompletableFuture.runAsync(() -> cluster.stop("n1"));
-                Cluster.await("the end of " + evicts.getName(), () -> !evicts.isAlive());
+                Cluster.await("the exit of " + evicts.getName(), () -> !evicts.isAlive());
             }
             stopped.join();
 

@@ -38,13 +38,16 @@ final class TcpProxy implements AutoCloseable {
         return "127.0.0.1:" + server.getLocalPort();
     }
 
-    /** The present connections stay open and carry nothing, as when the peer's machine is gone. New ones work. */
+    /**
+     * Makes the current connections stay open but carry nothing, as when the peer's machine is gone. New connections
+     * work.
+     */
     void silence() {
         connections.forEach(connection -> connection.dropRequests = true);
         dropReplies();
     }
 
-    /** The same for the present replication links only. */
+    /** Does the same, but only for the current replication links. */
     void silenceLinks() {
         connections.stream().filter(connection -> connection.link).forEach(link -> link.dropRequests = true);
     }
@@ -58,12 +61,12 @@ final class TcpProxy implements AutoCloseable {
         return (int) connections.stream().filter(connection -> connection.link).count();
     }
 
-    /** The present connections lose everything that the target sends. */
+    /** Makes the current connections drop everything that the target sends. */
     void dropReplies() {
         connections.forEach(connection -> connection.dropReplies = true);
     }
 
-    /** Closes the present connections. */
+    /** Closes the current connections. */
     void disconnect() throws IOException {
         for (Connection connection : connections) {
             connection.near.close();

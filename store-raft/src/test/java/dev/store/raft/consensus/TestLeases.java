@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A keeper that knows no leases, and notes how it is called. */
+/** A stub {@link LeaseKeeper} that has no leases and records its calls. */
 final class TestLeases implements LeaseKeeper {
     final List<String> calls = new CopyOnWriteArrayList<>();
     final ConcurrentLinkedQueue<Command> due = new ConcurrentLinkedQueue<>();

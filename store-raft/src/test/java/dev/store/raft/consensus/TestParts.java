@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntSupplier;
 
-/** What a replica under test is given, with an eye on what it does with it. */
+/** The dependencies of a replica under test, which record how the replica uses them. */
 final class TestParts {
     final List<String> fatal = new CopyOnWriteArrayList<>();
     final List<Long> revisions = new CopyOnWriteArrayList<>();
@@ -24,9 +24,9 @@ final class TestParts {
     final TestLeases leases = new TestLeases();
     private final Members members;
 
-    /** Whether the keyspace is the product's, on RocksDB. */
+    /** Whether the keyspace is the real one, on RocksDB. */
     private final boolean stored;
-    /** The rules that hold in it. */
+    /** Supplies the keyspace's feature level. */
     volatile IntSupplier featureLevel = () -> 0;
 
     TestParts(Members members, boolean stored) {

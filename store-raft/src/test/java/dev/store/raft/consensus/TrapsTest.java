@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What goes wrong with Ratis where nobody takes care, one test for each. */
+/** Regression tests for the pitfalls of Ratis that Store works around, one test for each. */
 @Timeout(60)
 class TrapsTest {
     @TempDir
@@ -59,7 +59,7 @@ class TrapsTest {
             assertThatThrownBy(() -> Cluster.get(cluster.replica(leader).propose(big(Proposer.MAX_COMMAND_BYTES))))
                     .isInstanceOfSatisfying(
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.TOO_LARGE));
-            // The largest one that is let through fits, envelope and all.
+            // The largest accepted command fits, including its envelope.
             Cluster.get(cluster.replica(leader).propose(big(Proposer.MAX_COMMAND_BYTES - 64)));
 
             assertThat(cluster.replica(leader).info().term()).isEqualTo(term);
@@ -67,7 +67,7 @@ class TrapsTest {
         }
     }
 
-    /** While it puts a snapshot in use, for instance: the leader sends all the same. */
+    /** This happens, for example, while the follower installs a snapshot and the leader keeps sending. */
     @Test
     void followerThatDoesNotApplyKeepsWhatItIsSentOnDiskAndNotOnItsHeap() {
         try (Cluster cluster = Cluster.start(folder, 3)) {
@@ -126,7 +126,7 @@ class TrapsTest {
 
             Cluster.await(
                     sick + " to stop", () -> !cluster.node(sick).parts().fatal.isEmpty());
-            assertThat(cluster.node(sick).parts().fatal.get(0)).contains("could not be applied");
+            assertThat(cluster.node(sick).parts().fatal.get(0)).contains("cannot apply a log entry");
             cluster.putSurely(leader, "k", "x");
             assertThat(cluster.node(leader).parts().fatal).isEmpty();
         }
@@ -139,7 +139,7 @@ class TrapsTest {
             String sick = cluster.follower();
             cluster.put(leader, "k", "v");
 
-            // As a failed disk would: the next file of the log cannot be made.
+            // Simulates a failed disk: the next log segment cannot be created.
             Path log = DataFolder.raftFolder(folder.resolve(sick));
             Files.move(log, log.resolveSibling("gone"));
             String value = "x".repeat(2_000);
@@ -215,7 +215,7 @@ class TrapsTest {
             cluster.stop("n1");
             Path log = openLog(cluster);
             try (RandomAccessFile bytes = new RandomAccessFile(log.toFile(), "rw")) {
-                // Half a record that was never synced, with padding behind it.
+                // A torn record that was never synced, followed by padding.
                 bytes.seek(bytes.length());
                 bytes.write(new byte[] {100, 1, 2, 3, 4, 5, 0, 0, 0, 0});
                 bytes.setLength(bytes.length() + 4_000);
@@ -279,7 +279,7 @@ class TrapsTest {
                     .isInstanceOf(ReplicaException.class)
                     .hasMessageContaining("raft listen address " + self.raftEndpoint() + ": cannot be listened on");
         }
-        // Nothing is left behind that would keep the next start from working.
+        // The failed start leaves nothing behind that would break the next start.
         try (cluster) {
             cluster.start(self, List.of(self));
             cluster.leader();
@@ -333,12 +333,12 @@ class TrapsTest {
                     .equals("v19"));
             cluster.stop(member);
             tearOff(openLog(cluster, member));
-            // As if it had been killed at once: nothing was flushed, and no commit index noted.
+            // Simulates an immediate kill: nothing was flushed, and no commit index was recorded.
             Path data = folder.resolve(member);
             Folders.delete(data.resolve("db"));
             Files.deleteIfExists(data.resolve("COMMITTED"));
 
-            // From the eleventh failure on Ratis' appender sleeps after each, and then a heartbeat is due.
+            // From the eleventh failure on, Ratis' appender sleeps after each one, and by then a heartbeat is due.
             hangUpOn(12, cluster.address(member));
             cluster.restart(member);
 
@@ -396,7 +396,7 @@ class TrapsTest {
             });
             long snapshot = cluster.log(member).getSnapshotIndex();
             cluster.stop(member);
-            // The end of the file is lost, from the entry on up to which the snapshot goes.
+            // The end of the segment is lost, starting at the snapshot's last entry.
             Path log = openLog(cluster, member);
             byte[] content = Files.readAllBytes(log);
             int at = "RaftLog1".length();
@@ -432,7 +432,7 @@ class TrapsTest {
                 options.batching());
     }
 
-    /** The last record of a log loses its end. */
+    /** Truncates the last record of a log. */
     private static void tearOff(Path log) throws IOException {
         byte[] content = Files.readAllBytes(log);
         int end = content.length;
@@ -442,8 +442,8 @@ class TrapsTest {
         Files.write(log, Arrays.copyOf(content, end - 6));
     }
 
-    /** Takes so many connections at the Raft port of a member that does not run, and ends them. */
-    /** How many messages with entries, and heartbeats, a leader has begun for a member. */
+    /** Accepts a number of connections on the Raft port of a stopped member, and closes them. */
+    /** The number of AppendEntries requests, including heartbeats, that a leader has started for a member. */
     private static long calls(Cluster cluster, String leader, String member) {
         ReplicaCore core = cluster.replica(leader).core();
         LogAppender appender = core.appenders().of(RaftPeerId.valueOf(member));

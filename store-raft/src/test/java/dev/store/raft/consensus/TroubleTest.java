@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member says what is wrong, and what to do about it. */
+/** A member reports what is wrong, and what to do about it. */
 @Timeout(90)
 class TroubleTest {
     @TempDir
     Path folder;
 
-    /** Together with a member that missed the write, the emptied one would be a majority that does not know of it. */
+    /** The wiped member and a member that missed the write would form a majority that does not have it. */
     @Test
     void anEmptiedMemberElectsNobodyAndItIsSaidWhoIsMissing() throws IOException {
         try (Cluster cluster = Cluster.start(folder, 3)) {
@@ -35,8 +35,8 @@ class TroubleTest {
             cluster.restart("n1");
             cluster.start(cluster.address("n3"), cluster.all());
 
-            awaitProblem(cluster, "n1", "2 of 3 voters are needed; \"n2\" does not answer at client-of-n2:1");
-            awaitProblem(cluster, "n1", "\"n3\" has an empty data folder");
+            awaitProblem(cluster, "n1", "2 of 3 voters are needed; \"n2\" does not respond at client-of-n2:1");
+            awaitProblem(cluster, "n1", "\"n3\" has an empty data directory");
             cluster.restart("n2");
             cluster.leader();
             assertThat(cluster.read("n1", "k")).isEqualTo("acknowledged by n2 and n3");

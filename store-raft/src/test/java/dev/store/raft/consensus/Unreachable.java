@@ -5,7 +5,7 @@ import dev.store.raft.MemberCalls;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.CompletableFuture;
 
-/** A member all of whose calls fail. */
+/** A stub member whose calls all fail. */
 public final class Unreachable {
     private Unreachable() {}
 

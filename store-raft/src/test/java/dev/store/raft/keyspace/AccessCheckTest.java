@@ -40,7 +40,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Rights are decided where a command stands in the log. */
+/** Commands are authorized against the permissions at their position in the log. */
 class AccessCheckTest {
     private static final ByteString HASH = bytes("0123456789abcdef0123456789abcdef");
 
@@ -324,7 +324,7 @@ class AccessCheckTest {
         return store.apply(as(principal, command));
     }
 
-    /** Logs alice in; returns the key of the login. */
+    /** Logs alice in, and returns the key of the login. */
     private ByteString login(long expiresAtMs) {
         ByteString key = RecordKey.numbered(RecordKey.of(RecordKind.LOGIN, "alice"), Credential.id(HASH));
         AccessLoginRecord login = AccessLoginRecord.newBuilder()

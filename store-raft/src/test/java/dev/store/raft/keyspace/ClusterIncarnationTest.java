@@ -11,6 +11,7 @@ import dev.store.raft.v1.Incarnation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link ClusterIncarnation}. */
 class ClusterIncarnationTest {
     private static final KeyRange ALL = KeyRange.prefix(ScopedKey.of("", com.google.protobuf.ByteString.EMPTY));
 

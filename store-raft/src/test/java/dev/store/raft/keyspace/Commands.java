@@ -15,7 +15,7 @@ import dev.store.raft.v1.Compact;
 import dev.store.raft.v1.GrantLease;
 import dev.store.raft.v1.RevokeLease;
 
-/** Short ways to say commands in tests. */
+/** Factory methods for commands and their parts in tests. */
 final class Commands {
     private Commands() {}
 

@@ -18,8 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests {@link CountedKeys}. */
 class CountedKeysTest {
-    /** Enough for counts to be kept, and for some buckets. */
+    /** Enough keys to start the maintenance of counts, and to fill several buckets. */
     private static final int MANY = CountedKeys.WORTHWHILE + 3_000;
 
     private final OrderedStore store = new MemoryStore();
@@ -33,7 +34,7 @@ class CountedKeysTest {
         fill(MANY);
         countEverything();
         for (int entry = 0; entry < 60; entry++) {
-            // Now and then many keys beside each other, so that buckets are divided, or a whole stretch of them goes.
+            // Occasionally write many adjacent keys, so that buckets are split, or delete a whole range of them.
             test.applyAll(
                     switch (random.nextInt(8)) {
                         case 0 -> newNeighbours(random);
@@ -104,7 +105,7 @@ class CountedKeysTest {
     @Test
     void nothingIsKeptUntilManyKeysWereCounted() {
         Executor nobody = task -> {
-            throw new AssertionError("counted for nobody");
+            throw new AssertionError("keys were counted although no reader asked");
         };
         CountedKeys counted = new CountedKeys(store, nobody);
         counted.counted(CountedKeys.WORTHWHILE);

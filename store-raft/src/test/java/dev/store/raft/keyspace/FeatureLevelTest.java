@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link FeatureLevel}. */
 class FeatureLevelTest {
     private static final ByteString LARGE = ByteString.copyFrom(new byte[Limits.VALUE_BYTES]);
 
@@ -106,7 +107,7 @@ class FeatureLevelTest {
         assertThat(apply(FeatureLevel.BOUNDED, failing)).containsExactly(first);
         assertThat(new TestKeyspace(store).apply(failing)).isEqualTo(first);
 
-        // The same failure of another lease differs in nothing but the text.
+        // The same failure for another lease differs only in the error text.
         TestKeyspace other = new TestKeyspace(new MemoryStore());
         other.keyspace.apply(new LogPosition(1, 0), batch(FeatureLevel.BOUNDED, as(7, 1, revoke(6))));
         assertThat(other.keyspace.figures().stateHash()).isEqualTo(hash);

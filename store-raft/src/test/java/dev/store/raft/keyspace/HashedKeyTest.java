@@ -7,10 +7,11 @@ import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link HashedKey}. */
 class HashedKeyTest {
     private static final int KEYS = 100_000;
 
-    /** Eight bytes that begin with the number as a varint, as load drivers make them. */
+    /** Eight bytes that begin with the number as a varint, as load generators create them. */
     private static ByteString counted(int number) {
         byte[] key = new byte[8];
         int rest = number;
@@ -33,7 +34,7 @@ class HashedKeyTest {
         }
 
         assertThat(hashes).hasSizeGreaterThan(KEYS - KEYS / 1_000);
-        assertThat(ofByteStrings).as("why this class is there").hasSizeLessThan(KEYS / 2);
+        assertThat(ofByteStrings).as("the collisions that HashedKey avoids").hasSizeLessThan(KEYS / 2);
     }
 
     @Test

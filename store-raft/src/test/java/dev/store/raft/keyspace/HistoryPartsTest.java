@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests reading a large revision from the history in parts. */
 class HistoryPartsTest {
     private static final int KEYS = 3_000;
     private static final int PART = 20_000;
@@ -95,7 +96,7 @@ class HistoryPartsTest {
         return KeyRange.prefix(Commands.scoped(prefix));
     }
 
-    /** All changes from a revision on, each revision or part of one by itself. */
+    /** Reads all changes from a revision onward, with one list for each revision or part of one. */
     private List<List<KeyEvent>> read(KeyRange range, long from) {
         HistoryQuery query = new HistoryQuery(range, true, true, true, PART, PART);
         List<List<KeyEvent>> parts = new ArrayList<>();

@@ -41,8 +41,9 @@ import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 
 /**
- * The keyspace on a real RocksDB against {@link ReferenceMap}, by random commands with reopenings, checkpoints and
- * compactions at random points; a second keyspace in memory applies the same entries and must hold the same bytes.
+ * A model-based test of the keyspace on a real RocksDB against {@link ReferenceMap}. It applies random commands, with
+ * restarts, checkpoints and compactions at random points. A second, in-memory keyspace applies the same entries and
+ * must hold the same bytes.
  */
 class KeyspaceModelTest {
     private static final int STEPS = 120;
@@ -129,7 +130,7 @@ class KeyspaceModelTest {
             apply(put(key, value, lease));
         }
 
-        /** The revision is the end of the key; the model's keys are text, so it must stay below 128. */
+        /** The revision is appended to the key. The model's keys are text, so the revision must stay below 128. */
         private void putNumbered() {
             String key = randomKey();
             String whole = key + "\0".repeat(7) + (char) (model.revision() + 1);
@@ -192,7 +193,7 @@ class KeyspaceModelTest {
             }
         }
 
-        /** A clean reopening: what is in memory is flushed when the database closes. */
+        /** A clean restart: the database flushes its memtables when it closes. */
         private void reopen() {
             store.flush();
             onDisk.keyspace.close();
@@ -248,7 +249,7 @@ class KeyspaceModelTest {
             }
         }
 
-        /** By the history of each key, which ranges of the recent past do without. */
+        /** Reads through the history index, which ranges at recent revisions bypass. */
         private List<String> history(long revision, boolean descending) {
             List<String> found = new ArrayList<>();
             try (var reader = store.snapshot();

@@ -13,7 +13,7 @@ import dev.store.raft.v1.LogBatch;
 import dev.store.raft.v1.RenewLeases;
 import org.junit.jupiter.api.Test;
 
-/** What keeps a command of a deposed leader from ending a lease that lives. */
+/** Tests the fencing by term and epoch that keeps a deposed leader's commands from expiring a live lease. */
 class LeaseFencesTest {
     private static final long TERM = 1;
 

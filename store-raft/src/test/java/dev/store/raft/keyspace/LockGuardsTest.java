@@ -32,7 +32,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 import org.junit.jupiter.api.Test;
 
-/** Who holds a lock by its queue, and commands that demand it. */
+/** Tests which entries of a queue hold a lock, and commands that require a fencing token. */
 class LockGuardsTest {
     private final TestKeyspace test = new TestKeyspace(new MemoryStore());
 
@@ -156,7 +156,7 @@ class LockGuardsTest {
 
         CommandResult result = test.apply(guardedPut("k", "1", token + 1));
 
-        // Kept as an answer, so it must not depend on the order in which a process iterates a Map.of.
+        // The result is stored, so it must not depend on the order in which a process iterates a Map.of.
         assertThat(java.util.List.copyOf(result.getFailure().getDetailsMap().keySet()))
                 .containsExactly("holder_lease_id", "holder_owner", "holder_token");
     }
@@ -191,7 +191,7 @@ class LockGuardsTest {
                 .hasMessageContaining("required_locks.token: -1");
     }
 
-    /** The rule by seeks against the rule said plainly: go through the entries in order and hand out. */
+    /** Compares the seek-based implementation with a simple model that grants the lock to the entries in order. */
     @Property(tries = 200, seed = "18", shrinking = ShrinkingMode.OFF)
     void holdersAreThoseWhomTheQueueServes(@ForAll long seed) {
         Random random = new Random(seed);

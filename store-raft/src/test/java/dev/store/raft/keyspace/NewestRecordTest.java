@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the fast path that reads the latest record of a key without a view. */
 @Timeout(60)
 class NewestRecordTest {
     private static final Command PUT = Commands.put("k", "v");
@@ -43,7 +44,7 @@ class NewestRecordTest {
     private final ExecutorService readers = Executors.newFixedThreadPool(2);
     private StoredKeyspace keyspace;
 
-    /** The state of a storage whose newest rows are on a disk that must not be waited for. */
+    /** A reader whose latest rows are only on disk, for a thread that must not block. */
     private static final class Cold implements OrderedReader {
         boolean closed;
 
@@ -93,7 +94,9 @@ class NewestRecordTest {
         assertThat(cold.closed).isTrue();
     }
 
-    /** Each entry puts the key or deletes it, in turn: at odd revisions it is there, changed at just that revision. */
+    /**
+     * The entries alternately put and delete the key. So it exists at odd revisions, modified at exactly that revision.
+     */
     @ParameterizedTest
     @ValueSource(longs = {0, 1 << 20})
     void recordAndRevisionBelongTogetherWhileEntriesAreApplied(long cacheBytes) throws Exception {

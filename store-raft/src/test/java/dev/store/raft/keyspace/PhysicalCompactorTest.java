@@ -21,6 +21,7 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link PhysicalCompactor}. */
 class PhysicalCompactorTest {
     private final Queue<Runnable> work = new ArrayDeque<>();
     private final PhysicalCompactor compactor = new PhysicalCompactor(new MemoryStore(), work::add, failure -> {
@@ -59,14 +60,14 @@ class PhysicalCompactorTest {
 
         assertThat(states).hasSizeGreaterThan(10);
         for (MemoryStore state : states) {
-            // As after a restart in the midst of it.
+            // Simulates a restart in the middle of the pass.
             compact(state, revision);
             assertThat(state.rows().values())
                     .containsExactlyElementsOf(store.rows().values());
         }
     }
 
-    /** Keeps the state after each write. */
+    /** A store that keeps a copy of its state after each write. */
     private record Watched(MemoryStore store, List<MemoryStore> states) implements OrderedStore {
         @Override
         public void write(WriteImage image) {

@@ -18,6 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/** Tests range requests: selectors, sorting, filters and pagination. */
 class RangeTest {
     private final TestKeyspace test = new TestKeyspace(new MemoryStore());
 

@@ -6,6 +6,7 @@ import dev.store.raft.keyspace.Keyspace.IndexHash;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link RecentHashes}. */
 class RecentHashesTest {
     private final RecentHashes hashes = new RecentHashes();
 

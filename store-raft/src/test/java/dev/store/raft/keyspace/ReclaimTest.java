@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Few rows, many bytes: what compaction removed must also leave the files. */
+/** Tests that compacted data also leaves the files when there are few rows but many bytes. */
 class ReclaimTest {
     private static final int VALUES = 120;
     private static final int VALUE_BYTES = 400_000;

@@ -119,7 +119,7 @@ class RecordsTest {
 
         assertThat(done.getTxn().getSucceeded()).isTrue();
         assertThat(test.apply(other)).isEqualTo(done);
-        // Also the first transaction under this id now gets the answer of the one that took effect.
+        // Even the first transaction with this id now gets the result of the one that took effect.
         assertThat(test.apply(inVain)).isEqualTo(done);
     }
 

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What the keyspace should hold, said as plainly as possible: one whole map for each revision. */
+/** The simplest possible model of the keyspace: one complete map for each revision. */
 final class ReferenceMap {
     record Entry(String value, long create, long mod, long version, long lease) {}
 
@@ -35,7 +35,7 @@ final class ReferenceMap {
         return leases.containsKey(lease);
     }
 
-    /** A transaction under way. */
+    /** An uncommitted transaction. */
     final class Change {
         private final TreeMap<String, Entry> next = new TreeMap<>(now());
         private boolean changed;

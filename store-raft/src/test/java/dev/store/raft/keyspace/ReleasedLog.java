@@ -92,7 +92,7 @@ final class ReleasedLog {
         return as(CLIENT, ++sequence, command);
     }
 
-    /** Commands that are as large as they may be, or larger. */
+    /** Commands at their size limits, and above them. */
     private void limits() throws IOException {
         ByteString large = ByteString.copyFrom(new byte[1 << 20]);
         Txn.Builder keep = Txn.newBuilder();
@@ -209,7 +209,7 @@ final class ReleasedLog {
                 TxnRequests.check(txn);
                 return Command.newBuilder().setTxn(txn).build();
             } catch (StoreException e) {
-                // Such a one never gets into the log.
+                // An invalid transaction never reaches the log.
             }
         }
     }
@@ -263,7 +263,7 @@ final class ReleasedLog {
         };
     }
 
-    /** A place in the queue of a lock. */
+    /** A command that adds an entry to the queue of a lock. */
     private Command enqueued() {
         ByteString waiter =
                 LockWaiterRecord.newBuilder().setOwner("owner").build().toByteString();

@@ -13,6 +13,7 @@ import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Replays logs that released versions recorded, and compares the state hash after each entry. */
 class ReleasedLogTest {
     /**
      * During a rolling upgrade, members of two versions apply the same entries and compare their state hashes. A failure

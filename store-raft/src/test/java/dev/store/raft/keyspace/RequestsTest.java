@@ -28,6 +28,7 @@ import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link Requests}. */
 class RequestsTest {
     private static ByteString ofSize(int size) {
         return ByteString.copyFrom(new byte[size]);

@@ -30,18 +30,18 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * A program for a JVM with half the heap of a node, which applies commands of each kind that are as large as they may be, and
- * deletions and lapses whose values are larger than the heap.
+ * A program that runs with half the heap of a node. It applies commands of every kind at their maximum size, including
+ * deletions and lease expiries whose values are larger than the heap.
  */
 final class SmallHeap implements AutoCloseable {
     static final int HEAP_MEBIBYTES = 256;
 
     private static final int VALUES = 270;
-    /** So many values may be kept by the commands of one entry. */
+    /** The number of maximum-size values that the commands of one entry may write. */
     private static final int KEPT = (int) (EntryBudget.BYTES / 3 / Limits.VALUE_BYTES);
 
     private static final int BATCH = 10_000;
-    /** Leases that no command names but that which ends them. */
+    /** Ids of leases that only the command that removes them refers to. */
     private static final long REVOKED = EntryBudget.LEASES;
 
     private static final long LAPSED = EntryBudget.LEASES - 1;
@@ -59,7 +59,7 @@ final class SmallHeap implements AutoCloseable {
                 1 << 20);
     }
 
-    /** Applies commands of each kind that is named, and prints the name when that went well. */
+    /** Applies commands of each named kind, and prints the name on success. */
     public static void main(String[] args) throws Exception {
         try (SmallHeap member = new SmallHeap(Path.of(args[0]))) {
             for (int i = 1; i < args.length; i++) {
@@ -67,7 +67,7 @@ final class SmallHeap implements AutoCloseable {
                 System.out.println(args[i]);
             }
         }
-        // What members hold for as long as they run is read again at each start.
+        // Each start reloads the state that a member keeps in memory.
         try (SmallHeap again = new SmallHeap(Path.of(args[0]))) {
             long revision = again.keyspace.revision();
             again.apply(Commands.as(1, 1, Commands.put("many/0", "value")));
@@ -88,7 +88,7 @@ final class SmallHeap implements AutoCloseable {
             case DELETE -> deletions();
             case TXN -> transactions();
             case COMPACT ->
-                // With all that the deletions have left, whose rows go at once here.
+                // Compacts everything that the deletions have left. The rows are removed at once here.
                 expect(1, apply(Commands.compact(keyspace.revision())).hasEmpty() ? 1 : 0);
             case GRANT_LEASE -> {
                 grantAll();
@@ -193,7 +193,7 @@ final class SmallHeap implements AutoCloseable {
         }
     }
 
-    /** As many keys on the lease as it may have, each as long as it may be. */
+    /** Attaches the maximum number of keys to the lease, each of the maximum length. */
     private void longKeys() {
         for (int i = 0; i < Limits.LEASE_KEYS; i += 500) {
             LogBatch.Builder batch = LogBatch.newBuilder();

@@ -13,12 +13,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Runs {@link SmallHeap} in a JVM with a small heap. */
 @Tag("full")
 class SmallHeapTest {
     @TempDir
     Path folder;
 
-    /** Whoever adds a kind of command is asked here for its limits. */
+    /** A new kind of command fails this test until its limits are covered. */
     @Test
     void everyKindOfCommandIsAppliedAtItsLimits() throws IOException, InterruptedException {
         List<String> kinds = Stream.of(Command.KindCase.values())

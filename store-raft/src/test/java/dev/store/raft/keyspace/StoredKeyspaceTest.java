@@ -35,6 +35,7 @@ import dev.store.raft.v1.RenewLeases;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link StoredKeyspace}. */
 class StoredKeyspaceTest {
     private final MemoryStore store = new MemoryStore();
     private final TestKeyspace test = new TestKeyspace(store);

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A keyspace with a log of its own: each call of {@link #apply} is the next entry. */
+/** A keyspace with a simulated log: each call of {@link #apply} is the next entry. */
 final class TestKeyspace {
     final StoredKeyspace keyspace;
     final List<RevisionEvents> events = new ArrayList<>();
@@ -54,7 +54,7 @@ final class TestKeyspace {
                 .build();
     }
 
-    /** Applies one command as an entry of its own. */
+    /** Applies one command as a separate entry. */
     CommandResult apply(Command command) {
         return applyAll(command).get(0);
     }
@@ -67,7 +67,7 @@ final class TestKeyspace {
         try (KeyspaceView view = keyspace.view()) {
             Optional<KeyRecord> found = view.get(Commands.scoped(key), revision);
             if (revision == 0) {
-                // The short way must never tell anything else.
+                // The fast path must always agree with a view.
                 assertThat(keyspace.newest(Commands.scoped(key)))
                         .isEqualTo(new Keyspace.Newest(view.revision(), found.orElse(null)));
             }

@@ -24,6 +24,7 @@ import dev.store.raft.v1.Command;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link TxnRules}. */
 class TxnRulesTest {
     private final TestKeyspace store = new TestKeyspace(new MemoryStore());
 

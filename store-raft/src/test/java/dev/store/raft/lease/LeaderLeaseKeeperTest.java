@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link LeaderLeaseKeeper}. */
 class LeaderLeaseKeeperTest {
     private static final long TERM = 7;
 
@@ -204,7 +205,7 @@ class LeaderLeaseKeeperTest {
         Renewal renewal = keeper.begin("", List.of(1L, 2L));
         assertThat(renewal.toRenew()).containsExactly(1L, 2L);
 
-        // Of 1 the renewal comes first in the log, of 2 the expiry.
+        // For lease 1 the renewal comes first in the log, and for lease 2 the expiry.
         apply(Command.newBuilder()
                 .setRenewLeases(RenewLeases.newBuilder().addLeaseIds(1))
                 .build());
@@ -257,7 +258,7 @@ class LeaderLeaseKeeperTest {
         renew(renewal);
         assertThat(keeper.complete(renewal)).containsExactly(5_000L);
 
-        // It was in the log all the time, and finds another epoch.
+        // The expiry was in the log all along, and now finds another epoch.
         expiry.forEach(this::apply);
         assertThat(table.has(1)).isTrue();
     }
@@ -311,7 +312,7 @@ class LeaderLeaseKeeperTest {
             for (Command command : keeper.due()) {
                 command.getExpireLeases().getLeasesList().forEach(lease -> ended.add(lease.getLeaseId()));
             }
-            assertThat(keeper.due()).as("while these are ending").isEmpty();
+            assertThat(keeper.due()).as("while these are expiring").isEmpty();
             ended.forEach(keeper::ended);
         }
         assertThat(ended).hasSize(10).doesNotHaveDuplicates();

@@ -16,8 +16,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Two members that lead in turn, each with a keeper; proposals that are lost, delayed within their term, or end up in a
- * later one. Whatever happens, no lease ends before what its owner was promised, and all end when the owners are silent.
+ * A randomized test with two members that lead in turn, each with a lease keeper. Proposals are lost, delayed within
+ * their term, or appended in a later term. No lease may expire before the time that its owner was promised, and all
+ * must expire once the owners stop renewing.
  */
 class LeaseLifeTest {
     private static final int STEPS = 4_000;
@@ -50,7 +51,7 @@ class LeaseLifeTest {
             applyAll();
         }
         assertThat(members.get(leader).table.leases()).as("seed %d", seed).isEmpty();
-        assertThat(ended).as("seed %d: leases ended", seed).isGreaterThan(50);
+        assertThat(ended).as("seed %d: leases expired", seed).isGreaterThan(50);
     }
 
     private void step(Random random) {
@@ -130,7 +131,7 @@ class LeaseLifeTest {
         }
     }
 
-    /** What was proposed before, maybe in an earlier term, gets into the log now. */
+    /** Appends a delayed proposal to the log, possibly from an earlier term. */
     private void arriveLate(Random random) {
         if (!delayed.isEmpty()) {
             Delayed late = delayed.remove(random.nextInt(delayed.size()));
@@ -149,7 +150,7 @@ class LeaseLifeTest {
             }
             for (long id : member.table.takeEnded()) {
                 ended++;
-                assertThat(nanos).as("lease %d ended early", id).isGreaterThanOrEqualTo(promisedNanos.get(id));
+                assertThat(nanos).as("lease %d expired early", id).isGreaterThanOrEqualTo(promisedNanos.get(id));
             }
         }
     }

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The replicated part of leases, as the rules of command.proto say; one for each member, fed from the same log. */
+/**
+ * A model of the replicated lease state, following the rules in command.proto. Each member has one, fed from the same
+ * log.
+ */
 final class LeaseTable {
     private final Map<Long, LeaseState> leases = new TreeMap<>();
     private final List<Long> ended = new ArrayList<>();
@@ -26,7 +29,7 @@ final class LeaseTable {
         return leases.containsKey(id);
     }
 
-    /** Applies one entry and tells the keeper of this member about it. */
+    /** Applies one entry, and notifies this member's keeper. */
     void apply(Entry entry, LeaseKeeper keeper) {
         if (entry.batchTerm() == entry.term()) {
             leaseTimeMs = Math.max(leaseTimeMs, entry.stampMs());
@@ -83,7 +86,7 @@ final class LeaseTable {
         }
     }
 
-    /** Ids of the leases that ended since the last call. */
+    /** The ids of the leases that were removed since the last call. */
     List<Long> takeEnded() {
         List<Long> taken = List.copyOf(ended);
         ended.clear();
@@ -109,11 +112,11 @@ final class LeaseTable {
     }
 
     /**
-     * An entry of the log with one command.
+     * A log entry with one command.
      *
-     * @param term term of the entry
-     * @param batchTerm term in which the stamp was made
-     * @param stampMs stamped lease clock
+     * @param term the term of the entry
+     * @param batchTerm the term in which it was stamped
+     * @param stampMs the stamped lease clock
      */
     record Entry(long term, long batchTerm, long stampMs, Command command) {}
 }

@@ -1,6 +1,6 @@
 package dev.store.raft.sim;
 
-/** Says which promise was broken, and how. */
+/** Thrown when the simulation violates an invariant. It names the invariant and describes the violation. */
 final class BrokenPromise extends AssertionError {
     private static final long serialVersionUID = 1L;
 

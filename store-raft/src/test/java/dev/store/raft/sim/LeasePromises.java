@@ -5,7 +5,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Until when leases were promised to live, and when they ended. */
+/** Checks that no lease expires before the time that was promised to its owner. */
 final class LeasePromises {
     private final SimTime time;
     private final Map<Long, Long> promisedNanos = new HashMap<>();
@@ -17,7 +17,7 @@ final class LeasePromises {
         this.time = time;
     }
 
-    /** An owner was told that its lease lives for a time from the moment at which it asked. */
+    /** Records that a grant or keepalive was acknowledged, which promises the TTL from the time of the request. */
     void promised(long lease, long askedNanos, long ttlMs) {
         long until = Math.max(promisedNanos.getOrDefault(lease, 0L), askedNanos + ttlMs * 1_000_000);
         promisedNanos.put(lease, until);
@@ -28,7 +28,7 @@ final class LeasePromises {
         revoked.add(lease);
     }
 
-    /** Some member applied the end of a lease because of its time. */
+    /** Records that a member applied the expiry of a lease. */
     void expired(long lease) {
         if (endedNanos.putIfAbsent(lease, time.nowNanos()) == null) {
             expired++;
@@ -46,8 +46,8 @@ final class LeasePromises {
         if (ended != null && promised != null && ended < promised && !revoked.contains(lease)) {
             throw new BrokenPromise(
                     "Lease",
-                    "never ends before its time has passed since the last acknowledged grant or keepalive",
-                    "lease " + lease + " ended at " + ended / 1_000_000 + " ms, promised until " + promised / 1_000_000
+                    "never expires before its TTL has passed since the last acknowledged grant or keepalive",
+                    "lease " + lease + " expired at " + ended / 1_000_000 + " ms, promised until " + promised / 1_000_000
                             + " ms");
         }
     }

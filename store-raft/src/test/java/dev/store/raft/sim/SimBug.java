@@ -1,33 +1,33 @@
 package dev.store.raft.sim;
 
-/** A defect that the simulation can be told to have, to prove that its checks would find one like it. */
+/** A bug that can be injected into the simulation, to show that its checks would find a similar one. */
 enum SimBug {
     NONE(""),
-    /** The hub is not told of one of the events of a revision. */
+    /** One event of a revision is not passed to the hub. */
     EVENT_DROPPED("Atomic|Reliable"),
-    /** A batch of events comes twice. */
+    /** A batch of events is delivered twice. */
     EVENTS_REPEATED("Unique"),
-    /** A batch of events gets lost on its way to the consumer. */
+    /** A batch of events is lost on its way to the consumer. */
     EVENTS_LOST("Reliable|Atomic|Bookmarkable"),
-    /** A watcher that comes back is given another start than it asked for. */
+    /** A watcher resumes at a different revision than it asked for. */
     RESUMED_ELSEWHERE("Resumable"),
-    /** Two batches of events change places on their way to the consumer. */
+    /** Two batches of events are reordered on their way to the consumer. */
     EVENTS_REORDERED("Ordered|Unique|Reliable|Atomic"),
-    /** The mark that more of the revision follows gets lost. */
+    /** The flag that more fragments of the revision follow is lost. */
     FRAGMENT_MARK_LOST("Atomic"),
-    /** Progress names the revision of the keyspace, not the one that was delivered. */
+    /** A progress notification names the keyspace's revision instead of the delivered one. */
     PROGRESS_TOO_EARLY("Bookmarkable"),
-    /** The end of a lease is applied whatever became of the lease since. */
+    /** An expiry is applied without checking the lease's epoch or the term. */
     EXPIRY_WITHOUT_EPOCH_AND_TERM("Lease"),
-    /** Commands and stamps of a deposed leader count in a later term as if they were made in it. */
+    /** Commands and clock stamps of a deposed leader take effect in a later term. */
     TERM_NOT_FENCED("Lease"),
-    /** Keepalives are acknowledged by whoever thinks that it leads. */
+    /** A member acknowledges keepalives without confirming its leadership. */
     KEEPALIVE_WITHOUT_PROOF("Lease"),
-    /** Keepalives do not wait for what was proposed against the lease. */
+    /** A keepalive does not wait for an expiry or checkpoint that was already proposed. */
     KEEPALIVE_WITHOUT_RENEWAL("Lease"),
-    /** Operations that come again are applied again. */
+    /** Retried operations are applied again. */
     NO_DEDUPLICATION("Exactly once"),
-    /** After a crash a member forgets how much of the log is in its data. */
+    /** After a crash, a member loses its applied index. */
     APPLIED_INDEX_NOT_STORED("Replicas agree|Revisions rise by one|Exactly once"),
     /** One member applies the commands of a batch in another order. */
     APPLY_ORDER_DIFFERS("Replicas agree");
@@ -38,7 +38,7 @@ enum SimBug {
         this.caughtBy = caughtBy;
     }
 
-    /** Names of the promises that it breaks, as a pattern. */
+    /** A pattern for the names of the invariants that the bug violates. */
     String caughtBy() {
         return caughtBy;
     }

@@ -13,7 +13,7 @@ import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.Compact;
 import java.util.List;
 
-/** A client that writes, one operation after another, and sends an operation again until it knows its outcome. */
+/** A simulated client that writes one operation at a time, and retries each until it knows the outcome. */
 final class SimClient {
     private final SimCluster cluster;
     private final SimTime time;
@@ -47,7 +47,7 @@ final class SimClient {
 
     private void send(Command command, int attempts) {
         if (attempts > 8) {
-            // Gives up: the outcome stays unknown.
+            // The client gives up, and the outcome stays unknown.
             next();
             return;
         }
@@ -82,7 +82,7 @@ final class SimClient {
         if (result.hasFailure()) {
             ErrorCode code = ErrorCode.valueOf(result.getFailure().getCode());
             if (code != ErrorCode.COMPACTED && code != ErrorCode.FUTURE_REVISION) {
-                throw new BrokenPromise("Exactly once", "a sound operation succeeds", result.toString());
+                throw new BrokenPromise("Exactly once", "a valid operation succeeds", result.toString());
             }
         } else if (result.hasTxn()) {
             cluster.truth.acknowledged(id, sequence);
@@ -107,7 +107,7 @@ final class SimClient {
         Txn.Builder txn = Txn.newBuilder().addThen(put(SimTruth.counter(id), Long.toString(sequence)));
         int more = time.chance(0.1) ? 8 : time.below(4);
         for (int i = 0; i < more; i++) {
-            // Each operation of a transaction has keys of its own.
+            // Each operation of a transaction has separate keys.
             String key = (time.chance(0.5) ? "a/" : "b/") + i;
             if (time.chance(0.2)) {
                 txn.addThen(TxnOp.newBuilder()

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Simulated consensus: one log of committed entries, and a leader that changes at any moment. A member that was deposed
- * learns of it late, or never if it crashes first. Proposals get lost, are committed after their proposer has given up,
- * come twice, or reach the log in a later term.
+ * Simulated consensus: one log of committed entries, and a leader that can change at any moment. A deposed leader
+ * learns of that late, or never if it crashes first. Proposals are lost, committed after their proposer has timed out,
+ * duplicated, or appended in a later term.
  */
 final class SimCluster {
     final SimTime time;
@@ -32,12 +32,12 @@ final class SimCluster {
         }
     }
 
-    /** Whether a member leads at this moment, in the term in which it thinks it does. */
+    /** Whether a member really is the leader now, in the term in which it believes it is. */
     boolean leads(SimMember member, long inTerm) {
         return leader == member.id && term == inTerm;
     }
 
-    /** Makes some member that runs the leader of a new term. */
+    /** Elects a running member as the leader of a new term. */
     void elect() {
         List<SimMember> running = members.stream().filter(SimMember::isUp).toList();
         if (running.isEmpty()) {
@@ -60,7 +60,7 @@ final class SimCluster {
         }
     }
 
-    /** Proposes a batch for a member that thinks that it leads in a term. */
+    /** Proposes a batch for a member that believes it is the leader of a term. */
     void propose(SimMember proposer, long inTerm, LogBatch batch, Proposal proposal) {
         int copies = !calm && time.chance(0.05) ? 2 : 1;
         for (int i = 0; i < copies; i++) {
@@ -90,10 +90,10 @@ final class SimCluster {
         members.forEach(SimMember::wakeApplier);
     }
 
-    /** An entry of the log. */
+    /** A log entry. */
     record Entry(long term, LogBatch batch, Proposal proposal) {}
 
-    /** Who waits for a batch. */
+    /** The commands that wait for the outcome of a batch. */
     static final class Proposal {
         private final List<Pending> pending;
         private final int proposer;

@@ -15,9 +15,9 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Puts the seeded bug into a member; without one it changes nothing. */
+/** Injects the chosen bug into a member. Without a bug, it changes nothing. */
 final class SimFaults {
-    /** Row that holds the applied position, among others. */
+    /** The row that holds the applied position and other metadata. */
     private static final byte[] META_STATE = {'m', 's'};
 
     private final SimBug bug;
@@ -31,7 +31,7 @@ final class SimFaults {
         this.member = member;
     }
 
-    /** What the hub is told of the revisions that were applied. */
+    /** Returns the applied revisions as they are passed to the hub. */
     List<RevisionEvents> announced(List<RevisionEvents> revisions) {
         if (bug != SimBug.EVENT_DROPPED) {
             return revisions;
@@ -45,7 +45,7 @@ final class SimFaults {
         return told;
     }
 
-    /** What is applied of an entry. */
+    /** Returns an entry as it is applied. */
     LogBatch applied(LogBatch batch, Keyspace keyspace) {
         LogBatch.Builder changed = batch.toBuilder();
         switch (bug) {
@@ -90,7 +90,7 @@ final class SimFaults {
         }
     }
 
-    /** The store is about to make everything durable. */
+    /** Called just before the store is flushed. */
     void flushing(MemoryStore store) {
         byte[] state = store.latest().get(META_STATE);
         if (bug == SimBug.APPLIED_INDEX_NOT_STORED && state != null) {
@@ -99,7 +99,7 @@ final class SimFaults {
         }
     }
 
-    /** The store as it comes up after a crash. */
+    /** Returns the store as it is after a crash and restart. */
     MemoryStore afterCrash(MemoryStore store) {
         MemoryStore crashed = store.crash();
         if (staleState != null) {

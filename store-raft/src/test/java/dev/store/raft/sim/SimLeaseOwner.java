@@ -11,7 +11,7 @@ import dev.store.raft.v1.RenewLeases;
 import dev.store.raft.v1.RevokeLease;
 import java.util.List;
 
-/** A client that grants a lease, keeps it alive for a while, goes silent, and begins anew. */
+/** A simulated client that grants a lease, renews it for a while, stops renewing, and starts again. */
 final class SimLeaseOwner {
     private static final long[] TTLS_MS = {1_000, 2_000, 5_000, 10_000, 11_000, 13_000, 16_000};
 
@@ -90,7 +90,7 @@ final class SimLeaseOwner {
         time.after(ttlMs / 8, ttlMs * 9 / 10, this::beat);
     }
 
-    /** One keepalive, in the steps that a leader takes. */
+    /** Performs one keepalive, in the same steps as a leader. */
     private void beat() {
         SimMember member = anyLeader();
         long asked = time.nowNanos();
@@ -106,7 +106,7 @@ final class SimLeaseOwner {
                     }
                 });
             } catch (StoreException e) {
-                // Not the leader any more.
+                // The member is no longer the leader.
             }
         }
         beatLater();
@@ -142,7 +142,7 @@ final class SimLeaseOwner {
                 cluster.leases.promised(renewal.leaseIds().get(0), asked, granted);
             }
         } catch (StoreException e) {
-            // Not acknowledged: the owner knows nothing.
+            // The keepalive was not acknowledged, so nothing was promised.
         }
     }
 
@@ -168,7 +168,7 @@ final class SimLeaseOwner {
                 .setOperation(OperationId.newBuilder().setClientId(client).setSequence(sequence * 2 + (lease % 2)));
     }
 
-    /** Some member that thinks that it leads, rightly or not. */
+    /** A member that believes it is the leader, rightly or not. */
     private SimMember anyLeader() {
         List<SimMember> leading = cluster.members.stream()
                 .filter(member -> member.isReady() && member.leadsInTerm() > 0)

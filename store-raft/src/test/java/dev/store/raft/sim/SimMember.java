@@ -23,7 +23,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** One member: the real keyspace, hub and lease keeper, with storage, threads and clocks that the simulation rules. */
+/**
+ * A simulated member: the real keyspace, watch hub and lease keeper, on storage, threads and clocks that the simulation
+ * controls.
+ */
 final class SimMember implements WatchSource, AppliedListener {
     private static final WatchOptions OPTIONS = new WatchOptions(6_000, 20_000, 8, 4_000, 600, 4, 1_000);
 
@@ -59,7 +62,7 @@ final class SimMember implements WatchSource, AppliedListener {
         return up;
     }
 
-    /** Whether it serves reads and watches at present. */
+    /** Whether the member currently serves reads and watches. */
     boolean isReady() {
         return up && keyspace != null;
     }
@@ -80,12 +83,12 @@ final class SimMember implements WatchSource, AppliedListener {
         return incarnation;
     }
 
-    /** The term in which it thinks that it leads, 0 if it does not. */
+    /** The term in which the member believes it is the leader; 0 if it does not. */
     long leadsInTerm() {
         return leadsInTerm;
     }
 
-    // --- Life. ---
+    // --- Lifecycle. ---
 
     private void start() {
         up = true;
@@ -105,7 +108,7 @@ final class SimMember implements WatchSource, AppliedListener {
     }
 
     private LongSupplier clock() {
-        // Monotonic clocks of different members have nothing to do with each other.
+        // The monotonic clocks of different members are unrelated.
         long offset = (time.below(1_000) - 500) * 3_600_000_000_000L;
         return () -> time.nowNanos() + offset;
     }
@@ -157,7 +160,7 @@ final class SimMember implements WatchSource, AppliedListener {
         }
     }
 
-    /** Takes over the state of a member that is ahead; reads fail while that lasts. */
+    /** Installs the state of a member that is ahead. Reads fail during the installation. */
     void installSnapshot(SimMember from) {
         boolean behind = isReady()
                 && from.isReady()
@@ -182,7 +185,7 @@ final class SimMember implements WatchSource, AppliedListener {
         wallOffsetMs = (time.below(7_200) - 3_600) * 1_000L;
     }
 
-    // --- Leading. ---
+    // --- Leadership. ---
 
     void elected(long term, long lastIndex) {
         stopLeading();
@@ -191,7 +194,7 @@ final class SimMember implements WatchSource, AppliedListener {
         leadIfCaughtUp();
     }
 
-    /** Another member was elected; this one notices after a while. */
+    /** Another member was elected. This one notices after a delay. */
     void deposed(long maxMs) {
         long was = Math.max(leadsInTerm, electedTerm);
         runLater(0, maxMs, incarnation, () -> {
@@ -215,7 +218,7 @@ final class SimMember implements WatchSource, AppliedListener {
         }
     }
 
-    /** Hands a command to this member, which must think that it leads. */
+    /** Submits a command to this member, which must believe that it is the leader. */
     void propose(Pending pending) {
         queue.add(pending);
         if (queue.size() == 1) {
@@ -247,9 +250,9 @@ final class SimMember implements WatchSource, AppliedListener {
         }
     }
 
-    // --- Applying. ---
+    // --- Apply. ---
 
-    /** There may be something to apply. */
+    /** Schedules the application of any new entries. */
     void wakeApplier() {
         if (!applying && isReady()) {
             applying = true;
@@ -301,7 +304,7 @@ final class SimMember implements WatchSource, AppliedListener {
         }
     }
 
-    // --- What the hub asks, and is told. ---
+    // --- The interfaces to the watch hub. ---
 
     @Override
     public History history() {
@@ -329,7 +332,7 @@ final class SimMember implements WatchSource, AppliedListener {
 
     @Override
     public void onSnapshotInstalled(long currentRevision, long compactRevision) {
-        throw new IllegalStateException("only the hub is told");
+        throw new IllegalStateException("only the hub is notified of snapshots");
     }
 
     void connected(SimWatcher watcher) {
@@ -340,7 +343,7 @@ final class SimMember implements WatchSource, AppliedListener {
         watchers.remove(watcher);
     }
 
-    /** Longest time to live that owners ask for. */
+    /** The longest TTL that owners request. */
     static Duration longestTtl() {
         return Duration.ofSeconds(16);
     }

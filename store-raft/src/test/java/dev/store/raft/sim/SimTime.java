@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Random;
 
-/** The one source of chance, order and time of a simulation. */
+/** The simulation's only source of randomness, scheduling and time. */
 final class SimTime {
     private static final long NANOS_PER_MS = 1_000_000;
 
@@ -31,7 +31,7 @@ final class SimTime {
         return steps;
     }
 
-    /** A number from 0 on, less than the bound. */
+    /** A random number from 0, below the bound. */
     int below(int bound) {
         return random.nextInt(bound);
     }
@@ -40,13 +40,13 @@ final class SimTime {
         return random.nextDouble() < probability;
     }
 
-    /** Runs the task once, at some time between the two delays. */
+    /** Runs the task once, after a random delay between the two bounds. */
     void after(long minMs, long maxMs, Runnable task) {
         long spread = Math.max(1, (maxMs - minMs) * NANOS_PER_MS);
         tasks.add(new Task(nowNanos + minMs * NANOS_PER_MS + random.nextLong(spread), numbers++, task));
     }
 
-    /** Runs the task again and again. */
+    /** Runs the task repeatedly, at random intervals between the two bounds. */
     void every(long minMs, long maxMs, Runnable task) {
         after(minMs, maxMs, () -> {
             task.run();
@@ -54,7 +54,7 @@ final class SimTime {
         });
     }
 
-    /** Runs what is due until a time. */
+    /** Runs all tasks that are due until a time. */
     void runUntil(long ms) {
         long until = ms * NANOS_PER_MS;
         while (!tasks.isEmpty() && tasks.peek().atNanos() <= until) {

@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What the first member to apply an entry made of it; all others must make the same of it, and all watchers must see
- * exactly this.
+ * The oracle of the simulation. It records the effects of each entry on the first member that applies it. All other
+ * members must produce the same effects, and all watchers must see exactly these.
  */
 final class SimTruth {
     private static final String COUNTERS = "c/";
@@ -31,7 +31,7 @@ final class SimTruth {
         return revisions.size();
     }
 
-    /** A member announces revisions, maybe again after a restart. */
+    /** Checks the revisions that a member publishes, possibly again after a restart. */
     void announced(int member, List<RevisionEvents> announced, long before) {
         long expected = before + 1;
         for (RevisionEvents events : announced) {
@@ -54,7 +54,7 @@ final class SimTruth {
         }
     }
 
-    /** A member has applied an entry. */
+    /** Checks the state hash of a member that has applied an entry. */
     void applied(int member, long index, long hash) {
         Long known = hashes.putIfAbsent(index, hash);
         if (known != null && known != hash) {
@@ -62,7 +62,7 @@ final class SimTruth {
         }
     }
 
-    /** A client was told that an operation took effect. */
+    /** Checks an operation that was acknowledged to a client. */
     void acknowledged(long client, long sequence) {
         if (!operations.contains(client + "=" + sequence)) {
             throw new BrokenPromise(
@@ -72,7 +72,7 @@ final class SimTruth {
         }
     }
 
-    /** The key of which each operation of a client makes one event. */
+    /** The key on which each operation of a client creates one event. */
     static ByteString counter(long client) {
         return ByteString.copyFromUtf8(COUNTERS + client);
     }
@@ -91,7 +91,7 @@ final class SimTruth {
         }
     }
 
-    /** What a watcher must get of the revisions after one, up to another. */
+    /** The events that a watcher must receive for the revisions in {@code (after, through]}. */
     List<KeyEvent> wanted(WatchSpec spec, long after, long through) {
         List<KeyEvent> wanted = new ArrayList<>();
         for (long revision = after + 1; revision <= Math.min(through, revision()); revision++) {
@@ -105,7 +105,7 @@ final class SimTruth {
         return wanted;
     }
 
-    /** The public form of an event, without the previous entry; made here once more, independently of the hub. */
+    /** The API form of an event, without the previous value. It is built independently of the hub. */
     static Event toEvent(KeyEvent event) {
         ByteString key = ScopedKey.key(event.scopedKey());
         KeyRecord current = event.current();
@@ -122,7 +122,7 @@ final class SimTruth {
         return made.setEntry(current.toKeyValue(key, true)).build();
     }
 
-    /** The entries of a range at a revision. */
+    /** The key-value pairs of a range at a revision. */
     List<KeyValue> entries(WatchSpec spec, long revision) {
         Map<ByteString, KeyValue> entries = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
         for (RevisionEvents events : revisions.subList(0, (int) revision)) {

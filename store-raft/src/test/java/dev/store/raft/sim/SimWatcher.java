@@ -14,8 +14,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that watches: anywhere, from anywhere; stalls, loses its connection, and resumes on another member from the
- * revision after the last one it has seen.
+ * A simulated client that watches random ranges from random revisions. It stalls, loses its connection, and resumes on
+ * another member after the last revision that it has seen.
  */
 final class SimWatcher {
     private final SimCluster cluster;
@@ -55,7 +55,7 @@ final class SimWatcher {
         promises.finished();
     }
 
-    /** The member died. */
+    /** Called when the watcher's member has crashed. */
     void disconnected() {
         connection++;
         member = null;
@@ -130,7 +130,7 @@ final class SimWatcher {
         }
     }
 
-    /** False if the watch has ended. */
+    /** Handles an output. Returns false if the watch was canceled. */
     private boolean take(WatchOutput output) {
         boolean strikes = output instanceof WatchOutput.Events && time.chance(0.05);
         if (strikes && cluster.bug == SimBug.EVENTS_LOST) {
@@ -183,14 +183,14 @@ final class SimWatcher {
             spec = spec(cluster.truth.revision());
             promises.restart(spec);
         } else if (canceled.code() != ErrorCode.NOT_READY) {
-            throw new BrokenPromise("Resumable", "a watch ends only for a reason", canceled.toString());
+            throw new BrokenPromise("Resumable", "a watch is canceled only for a valid reason", canceled.toString());
         }
         Objects.requireNonNull(watcher).close();
         Objects.requireNonNull(member).left(this);
         disconnected();
     }
 
-    /** The greatest compaction revision anywhere. */
+    /** The highest compaction revision of any member. */
     private long compactRevision() {
         return cluster.members.stream()
                 .filter(SimMember::isReady)

@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The real keyspace, watch hub and lease keeper of three members over a simulated consensus, decided by one seed: leader
- * changes, lost, late and repeated proposals, lag, crashes with replay, snapshot installs, clocks that jump, watchers that
- * stall and resume. Promises are checked after each step in which they could break; at the end the faults stop and
- * everything must converge.
+ * A deterministic simulation of three members, each with the real keyspace, watch hub and lease keeper, over simulated
+ * consensus. One seed decides all faults: leader changes; lost, late and duplicate proposals; lag; crashes with replay;
+ * snapshot installs; clock jumps; and watchers that stall and resume. Invariants are checked after each step that could
+ * violate them. At the end the faults stop, and everything must converge.
  */
 final class Simulation {
     private static final int MEMBERS = 3;
@@ -38,7 +38,7 @@ final class Simulation {
         }
     }
 
-    /** Runs a seed; throws {@link BrokenPromise} if a promise was broken. */
+    /** Runs one seed. Throws {@link BrokenPromise} if an invariant is violated. */
     static Figures run(long seed, SimBug bug) {
         Simulation simulation = new Simulation(seed, bug);
         simulation.storm();
@@ -76,7 +76,7 @@ final class Simulation {
             if (!member.keyspace().leases().isEmpty()) {
                 throw new BrokenPromise(
                         "Lease",
-                        "ends at last when its owner is silent",
+                        "eventually expires when its owner stops renewing",
                         "still there: " + member.keyspace().leases());
             }
         }
@@ -118,7 +118,7 @@ final class Simulation {
                 clients.stream().mapToInt(SimClient::acknowledged).sum());
     }
 
-    /** What happened, to see that the faults did bite. */
+    /** Counters of what happened, to verify that the faults took effect. */
     record Figures(
             long steps,
             int entries,

@@ -32,7 +32,7 @@ class SimulationTest {
         for (long seed = first; seed < first + seeds; seed++) {
             bites.add(run(seed, SimBug.NONE));
             boolean late = System.nanoTime() - startNanos > TIME_IN_A_BUILD.toNanos();
-            // A slow machine runs fewer seeds rather than hold the build up.
+            // A slow machine runs fewer seeds instead of delaying the build.
             if (inABuild && late && seed - first >= FEWEST_SEEDS) {
                 break;
             }
@@ -75,7 +75,7 @@ class SimulationTest {
         }
     }
 
-    /** Whether the faults did bite: a simulation in which nothing goes wrong proves nothing. */
+    /** Checks that the faults took effect, because a simulation in which nothing goes wrong proves nothing. */
     private static final class Bites {
         private int lagged;
         private int resumed;

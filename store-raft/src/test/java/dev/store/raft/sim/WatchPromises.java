@@ -16,20 +16,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Checks all that one watcher gets, over all its connections, against what the watch promises. */
+/** Checks everything that one watcher receives, over all its connections, against the guarantees of a watch. */
 final class WatchPromises {
-    private static final String ORDERED = "events come in the order of revisions";
-    private static final String UNIQUE = "no event comes twice";
-    private static final String RELIABLE = "no event is left out";
-    private static final String ATOMIC = "the events of a revision come together";
+    private static final String ORDERED = "events arrive in revision order";
+    private static final String UNIQUE = "no event arrives twice";
+    private static final String RELIABLE = "no event is skipped";
+    private static final String ATOMIC = "the events of a revision arrive together";
     private static final String RESUMABLE = "a watch can start from any revision that is still kept";
-    private static final String BOOKMARKABLE = "progress R: every event up to R has come, every later one is greater";
+    private static final String BOOKMARKABLE = "progress R: every event up to R has arrived, and every later event has a higher revision";
     private static final String SNAPSHOT = "the snapshot is the state at its revision, and the changes after it follow";
 
     private final SimTruth truth;
     private final String who;
     private WatchSpec spec;
-    // Every event up to here has come; -1 before the watch was created.
+    // All events up to this revision have arrived; -1 before the watch was created.
     private long position = -1;
     private boolean progressed;
     private final List<Event> partial = new ArrayList<>();
@@ -50,7 +50,7 @@ final class WatchPromises {
         return delivered;
     }
 
-    /** The watch begins anew, with another spec and without what it had. */
+    /** Restarts the watch with another spec, and discards its state. */
     void restart(WatchSpec newSpec) {
         spec = newSpec;
         position = -1;
@@ -129,7 +129,7 @@ final class WatchPromises {
     void progress(WatchOutput.Progress progress, long dispatchedAtMost) {
         long revision = progress.revision();
         check(partial.isEmpty(), "Bookmarkable", BOOKMARKABLE, progress + " within a revision");
-        check(revision <= dispatchedAtMost, "Bookmarkable", BOOKMARKABLE, progress + " of the future");
+        check(revision <= dispatchedAtMost, "Bookmarkable", BOOKMARKABLE, progress + " names a future revision");
         List<KeyEvent> missing = truth.wanted(spec, position, revision);
         check(missing.isEmpty(), "Bookmarkable", BOOKMARKABLE, progress + ", but missing is " + missing);
         if (revision > position) {
@@ -142,10 +142,10 @@ final class WatchPromises {
         long next = position < 0 ? spec.startRevision() : position + 1;
         boolean justified = (spec.snapshot() && position < 0) || next < compactRevision;
         check(justified, "Resumable", RESUMABLE, canceled + ", but next is " + next);
-        check(canceled.compactRevision() <= compactRevision, "Resumable", RESUMABLE, canceled + " is made up");
+        check(canceled.compactRevision() <= compactRevision, "Resumable", RESUMABLE, canceled + " names a compaction revision that does not exist");
     }
 
-    /** Nothing happens any more: all must have come. */
+    /** Checks that all events have arrived, once the simulation is idle. */
     void finished() {
         List<KeyEvent> missing = truth.wanted(spec, Math.max(0, position), truth.revision());
         check(missing.isEmpty(), "Reliable", RELIABLE, "never got " + missing + " after revision " + position);

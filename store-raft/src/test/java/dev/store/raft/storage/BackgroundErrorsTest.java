@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests {@link BackgroundErrors}. */
 class BackgroundErrorsTest {
     private static final StorageOptions SMALL = new StorageOptions(1 << 20, 1 << 17, 2);
     private static final int FILES_OF_A_COMPACTION = 4;
@@ -33,7 +34,7 @@ class BackgroundErrorsTest {
         }
     }
 
-    /** Who is told ends the process, which would wait for ever for a thread of RocksDB that does so. */
+    /** The listener exits the process, and exit would wait forever if the listener ran on a RocksDB thread. */
     @Test
     void aCompactionThatFailsIsToldOnAThreadOfOurOwn(@TempDir Path folder) throws Exception {
         CompletableFuture<String> told = new CompletableFuture<>();
@@ -54,7 +55,7 @@ class BackgroundErrorsTest {
                 writeFile(store);
             }
         } catch (StorageException e) {
-            // A flush that ends after the failure tells its caller too.
+            // A flush that finishes after the failure throws too.
         }
     }
 
@@ -63,7 +64,7 @@ class BackgroundErrorsTest {
         new Random(1).nextBytes(value);
         WriteImage image = new WriteImage();
         image.put(new byte[] {'a'}, value);
-        // Files of one row each would be moved without being read.
+        // Files with one row each would be moved without being read.
         image.put(new byte[] {'b'}, value);
         store.write(image);
         store.flush();
@@ -79,7 +80,7 @@ class BackgroundErrorsTest {
         }
     }
 
-    /** As much as makes RocksDB write to a file, after which every further write may fail. */
+    /** Writes enough to make RocksDB flush to a file, after which any further write may fail. */
     private static void fillMemory(RocksStore store) {
         try {
             for (int i = 0; i < 400; i++) {
@@ -88,7 +89,7 @@ class BackgroundErrorsTest {
                 store.write(image);
             }
         } catch (StorageException e) {
-            // The first write after the failure tells its caller too.
+            // The first write after the failure throws too.
         }
     }
 

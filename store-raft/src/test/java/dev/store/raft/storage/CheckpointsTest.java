@@ -11,6 +11,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
+/** Tests {@link Checkpoints}. */
 class CheckpointsTest {
     private static final byte[] KEY = "k".getBytes(UTF_8);
 

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An {@link OrderedStore} in memory, for simulations: what was not {@linkplain #flush flushed} is lost by {@link #crash},
- * as it is with RocksDB without a write-ahead log.
+ * An in-memory {@link OrderedStore} for simulations. {@link #crash} loses what was not {@linkplain #flush flushed},
+ * like RocksDB without a write-ahead log.
  */
 public final class MemoryStore implements OrderedStore {
     private NavigableMap<byte[], byte[]> rows;
@@ -30,7 +30,7 @@ public final class MemoryStore implements OrderedStore {
         return new MemoryStore(new TreeMap<>(rows));
     }
 
-    /** The store as it comes up after the process died: with what was flushed. */
+    /** The store after a crash and restart, with only the flushed rows. */
     public synchronized MemoryStore crash() {
         return new MemoryStore(new TreeMap<>(flushed));
     }
@@ -40,7 +40,7 @@ public final class MemoryStore implements OrderedStore {
         return new TreeMap<>(rows);
     }
 
-    /** How many batches were written. */
+    /** The number of batches written. */
     public synchronized long writes() {
         return writes;
     }
@@ -116,7 +116,8 @@ public final class MemoryStore implements OrderedStore {
                 if (Arrays.compareUnsigned(from, to) >= 0) {
                     return new Cursor(new TreeMap<>(Arrays::compareUnsigned));
                 }
-                // A pinned map never changes; the live one is copied, as an iterator of RocksDB pins what it sees.
+                // A snapshot's map never changes. The live map is copied, because a RocksDB iterator also reads a
+                // snapshot.
                 NavigableMap<byte[], byte[]> part = all.subMap(from, true, to, false);
                 return new Cursor(pinned == null ? new TreeMap<>(part) : part);
             }

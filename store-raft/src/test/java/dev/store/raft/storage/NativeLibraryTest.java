@@ -12,13 +12,14 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests {@link NativeLibrary}. */
 class NativeLibraryTest {
     private static final FileTime BEFORE = FileTime.fromMillis(0);
 
     @TempDir
     Path folder;
 
-    /** A JVM of its own: in that of the tests the library may be loaded. */
+    /** Uses a separate JVM, because the test JVM may already have loaded the library. */
     @Test
     @EnabledOnOs(OS.LINUX)
     void theLibraryIsLoadedOutOfItsFolder() throws IOException, InterruptedException {

@@ -25,6 +25,7 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
+/** Tests {@link RocksStore}. */
 class RocksStoreTest {
     /** Small enough that a few hundred batches are flushed several times. */
     private static final StorageOptions SMALL = new StorageOptions(1 << 20, 1 << 17, 2);
@@ -120,7 +121,7 @@ class RocksStoreTest {
         }
     }
 
-    /** Without a write-ahead log, each family by itself would come back as it was when it was flushed. */
+    /** Without a write-ahead log or atomic flush, each family would come back at its own last flush. */
     @Test
     void afterACrashBothFamiliesHoldTheSameBatches() throws Exception {
         Path crashed = folder.resolve("crashed");
@@ -200,7 +201,7 @@ class RocksStoreTest {
         try (RocksStore store = open(folder)) {
             assertThat(keys(store, "r", "s")).hasSize(2);
         }
-        // As it is when the copies had reached the disk, but not the deletion.
+        // The state after the copies have reached the disk, but the deletion has not.
         try (RocksOptions options = new RocksOptions(SMALL, problem -> {});
                 ColumnFamilies families = ColumnFamilies.open(folder, options)) {
             families.db().put(numbered(1), bytes("one"));
@@ -226,7 +227,7 @@ class RocksStoreTest {
         }
     }
 
-    /** How many rows are in the default family. */
+    /** The number of rows in the default family. */
     private static int othersIn(Path folder) throws RocksDBException {
         try (RocksOptions options = new RocksOptions(SMALL, problem -> {});
                 ColumnFamilies families = ColumnFamilies.open(folder, options);

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests {@link RowCache}. */
 @Timeout(20)
 class RowCacheTest {
     private static final int BYTES = 16_384;

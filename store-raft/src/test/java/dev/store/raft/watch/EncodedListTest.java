@@ -10,6 +10,7 @@ import dev.store.api.v1.WatchResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link EncodedList}. */
 class EncodedListTest {
     private final Event small = event(1);
     private final Event large = event(70_000);

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A hub over a plain keyspace, with threads and time in the hands of the test. */
+/** A base class for tests of a hub over a simple keyspace, with threads and time that the test controls. */
 abstract class HubTestBed {
     static final WatchOptions SMALL = new WatchOptions(4_000, 1 << 20, 8, 4_000, 600, 4, 100);
 

@@ -19,7 +19,7 @@ import dev.store.raft.v1.LogBatch;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Watchers of a deletion that is too large to be held for each of them. */
+/** Tests watchers of a deletion that is too large to buffer for each of them. */
 class LargeRevisionTest implements WatchSource, AppliedListener {
     private static final int KEYS = 5_000;
     private static final ByteString VALUE = ByteString.copyFrom(new byte[2_000]);
@@ -63,7 +63,7 @@ class LargeRevisionTest implements WatchSource, AppliedListener {
             assertThat(consumer.fragments).contains(true);
         }
         assertThat(buffered).isLessThan(6 << 20);
-        // What an ordinary client can receive comes in one piece.
+        // A revision that an ordinary client can receive arrives in one piece.
         assertThat(whole.fragments.size()).isLessThan(6);
         assertThat(one.read()).containsExactly(KEYS + 1 + ":delete k3000");
     }

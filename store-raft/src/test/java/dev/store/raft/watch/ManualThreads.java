@@ -7,7 +7,7 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 
-/** Threads and time that stand still until the test moves them. */
+/** Executors and a clock that advance only when the test tells them to. */
 final class ManualThreads {
     private final Queue<Runnable> dispatcher = new ArrayDeque<>();
     private final Queue<Runnable> catchUp = new ArrayDeque<>();
@@ -22,10 +22,10 @@ final class ManualThreads {
         return new WatchThreads(dispatch, catchUp::add, this::schedule, () -> nowNanos);
     }
 
-    /** Runs everything that is due now, and what follows from it. */
+    /** Runs all tasks that are due now, and the tasks that they schedule. */
     void run() {
         while (runDispatcher() || runCatchUp()) {
-            // Until nothing is left.
+            // Repeat until no task is left.
         }
     }
 
@@ -45,7 +45,7 @@ final class ManualThreads {
         return catchUp.size();
     }
 
-    /** Lets time pass, running what becomes due. */
+    /** Advances the clock, and runs the tasks that become due. */
     void pass(Duration time) {
         long until = elapsed + time.toNanos();
         run();

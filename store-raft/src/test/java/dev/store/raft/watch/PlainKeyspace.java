@@ -24,7 +24,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A keyspace in a list: every revision's events, and what follows from them. */
+/**
+ * A simple keyspace for tests of the hub. It stores a list of every revision's events, and derives all reads from it.
+ */
 final class PlainKeyspace implements WatchSource, History {
     private final List<RevisionEvents> revisions = new ArrayList<>();
     private long compactRevision;
@@ -73,7 +75,7 @@ final class PlainKeyspace implements WatchSource, History {
         compactRevision = revision;
     }
 
-    /** Every read fails with this from now on; null ends that. */
+    /** Makes every read fail with this exception from now on, or succeed again if it is null. */
     void failWith(@Nullable RuntimeException newFailure) {
         failure = newFailure;
     }

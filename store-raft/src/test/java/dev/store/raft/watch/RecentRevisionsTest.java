@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link RecentRevisions}. */
 class RecentRevisionsTest {
     private final PlainKeyspace keyspace = new PlainKeyspace();
 

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link RingWatchHub}. */
 class RingWatchHubTest extends HubTestBed {
     @Test
     void watcherFromNowGetsOnlyLaterChanges() {

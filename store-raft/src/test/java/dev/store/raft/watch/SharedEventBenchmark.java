@@ -12,7 +12,7 @@ import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** What it costs to encode the event of a put of 256 bytes: once for all watchers, and for each one after the first. */
+/** Measures the cost of encoding the event of a 256-byte put, for the first watcher and for each further one. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -37,13 +37,13 @@ public class SharedEventBenchmark {
         return new SharedEvent(put).encoded(EventEncoding.STORE, false);
     }
 
-    /** The first that wants the value of before as well. */
+    /** The first watcher that also wants the previous value. */
     @Benchmark
     public ByteString firstWithPrevious() {
         return new SharedEvent(put).encoded(EventEncoding.STORE, true);
     }
 
-    /** Any other. */
+    /** Any further watcher. */
     @Benchmark
     public ByteString next() {
         return shared.encoded(EventEncoding.STORE, false);

@@ -3,7 +3,7 @@ package dev.store.raft.watch;
 import dev.store.raft.keyspace.KeyRange;
 import java.time.Duration;
 
-/** Builds specs from the one that wants everything from now on. */
+/** A builder for watch specs. By default it watches all keys from the current revision. */
 final class SpecBuilder {
     private KeyRange range = PlainKeyspace.all();
     private long start;

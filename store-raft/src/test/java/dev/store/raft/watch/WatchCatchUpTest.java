@@ -12,6 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+/** Tests watchers that catch up from a snapshot, the ring of recent revisions or the history. */
 class WatchCatchUpTest extends HubTestBed {
     @Test
     void watcherSlightlyInThePastIsServedFromTheRingWithoutAReadOfHistory() {

@@ -7,7 +7,7 @@ import dev.store.api.v1.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A consumer that writes down what it gets. */
+/** A watch consumer that records its outputs as strings. */
 final class WatchConsumer {
     final Watcher watcher;
     final List<Event> events = new ArrayList<>();
@@ -25,7 +25,7 @@ final class WatchConsumer {
         this.watcher = hub.open(spec, () -> woken++);
     }
 
-    /** All that comes out until nothing more does. */
+    /** Polls until there is no more output, and returns all of it. */
     List<String> read() {
         int from = said.size();
         threads.run();

@@ -6,6 +6,7 @@ import dev.store.raft.keyspace.RevisionEvents;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
+/** Tests requested and periodic progress notifications of watchers. */
 class WatchProgressTest extends HubTestBed {
     @Test
     void requestedProgressIsAnsweredAtOnceByAnUpToDateWatcher() {

@@ -11,6 +11,7 @@ import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.WatchCreate;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link WatchRequests}. */
 class WatchRequestsTest {
     @Test
     void invalidAndContradictoryOptionsAreRejected() {

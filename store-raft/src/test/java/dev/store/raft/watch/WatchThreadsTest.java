@@ -43,7 +43,7 @@ class WatchThreadsTest {
             CountDownLatch done = new CountDownLatch(WATCHERS);
             List<Reader> readers = new ArrayList<>();
             for (int i = 0; i < WATCHERS; i++) {
-                // Some start at the beginning, some in the future, some only when much has happened already.
+                // Some watchers start at the beginning, some in the future, and some only after many changes.
                 feed.put(i % 3 == 0 ? 100 : 0);
                 long start = i % 2 == 0 ? 1 : feed.keyspace.revision() + 50;
                 readers.add(new Reader(feed.hub, start, consumers, done));
@@ -51,7 +51,7 @@ class WatchThreadsTest {
             feed.put(REVISIONS);
 
             assertThat(done.await(50, TimeUnit.SECONDS))
-                    .as("all watchers got all")
+                    .as("all watchers received all revisions")
                     .isTrue();
             readers.forEach(Reader::check);
             assertThat(feed.hub.figures().watchers()).isEqualTo(WATCHERS);
@@ -72,7 +72,7 @@ class WatchThreadsTest {
                 Future<?> written = writer.submit(() -> feed.put(1));
                 awaitEvent(feed.hub, next);
                 written.get();
-                // The next change is one that nobody watches, or the dispatcher is awake in any case.
+                // Either the next change has no watcher, or the dispatcher is awake anyway.
                 while (feed.hub.size() > 0) {
                     Thread.onSpinWait();
                 }
@@ -165,7 +165,7 @@ class WatchThreadsTest {
         }
 
         private void wake() {
-            // One reader is on one thread at a time, however often it is woken.
+            // A reader runs on one thread at a time, however often it is woken.
             if (wakeUps.getAndIncrement() == 0) {
                 consumers.execute(this::read);
             }

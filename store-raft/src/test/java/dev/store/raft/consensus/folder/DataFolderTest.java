@@ -15,6 +15,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests {@link DataFolder}. */
 class DataFolderTest {
     private static final UUID CLUSTER = UUID.randomUUID();
 

@@ -17,6 +17,7 @@ import dev.store.raft.v1.Command;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link DiskSpace}. */
 class DiskSpaceTest {
     private static final Command PUT = Cluster.put("k", "v");
 
@@ -47,7 +48,7 @@ class DiskSpaceTest {
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_SPACE))
                     .hasMessageContaining("255 MiB free (expected: at least 256 MiB");
         }
-        assertThat(space.problems()).singleElement().asString().contains("nothing more is stored");
+        assertThat(space.problems()).singleElement().asString().contains("writes that add data are rejected");
     }
 
     @Test

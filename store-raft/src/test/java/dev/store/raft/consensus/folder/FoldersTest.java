@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests {@link Folders}. */
 class FoldersTest {
     @Test
     void onlyFilesWithoutAnotherNameAreForcedWithTheirFolders(@TempDir Path folder) throws IOException {

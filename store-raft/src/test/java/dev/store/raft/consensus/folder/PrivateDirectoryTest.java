@@ -9,6 +9,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests {@link PrivateDirectory}. */
 class PrivateDirectoryTest {
     @TempDir
     Path folder;

@@ -10,6 +10,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link ElectionTimeouts}. */
 class ElectionTimeoutsTest {
     private final ElectionTimeouts times = new ElectionTimeouts(
             new ReplicaOptions.Timings(Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofSeconds(10)));

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests {@link LeaderCalls}. */
 @Timeout(30)
 class LeaderCallsTest {
     private static final Duration PATIENT = Duration.ofSeconds(20);
@@ -61,7 +62,7 @@ class LeaderCallsTest {
     void aChangeThatCouldBeMadeTwiceIsNotRepeated() {
         CompletableFuture<String> call = call(PATIENT, Repeat.HARMFUL);
         leader = second;
-        assertFails(call, ErrorCode.OUTCOME_UNKNOWN, "\"first\" was asked as the leader");
+        assertFails(call, ErrorCode.OUTCOME_UNKNOWN, "\"first\" received the request as the leader");
         assertThat(answers).doesNotContainKey(second.calls());
     }
 
@@ -70,7 +71,7 @@ class LeaderCallsTest {
         CompletableFuture<String> transfer = call(PATIENT, Repeat.AWAITED);
         CompletableFuture<String> other = call(PATIENT, Repeat.HARMFUL);
         leader = second;
-        Cluster.await("the other call is given up", other::isDone);
+        Cluster.await("the other call to fail", other::isDone);
         assertThat(transfer).isNotDone();
         answer(first).complete("second");
         assertThat(transfer.join()).isEqualTo("second");
@@ -96,7 +97,7 @@ class LeaderCallsTest {
         CompletableFuture<String> call = call(Duration.ofSeconds(1), Repeat.RECOGNISED);
         leader = null;
         answer(first).completeExceptionally(new StoreException(ErrorCode.OUTCOME_UNKNOWN, "connection lost"));
-        assertFails(call, ErrorCode.OUTCOME_UNKNOWN, "an earlier leader was asked");
+        assertFails(call, ErrorCode.OUTCOME_UNKNOWN, "a previous leader received the request");
     }
 
     private static void assertFails(CompletableFuture<String> call, ErrorCode code, String message) {

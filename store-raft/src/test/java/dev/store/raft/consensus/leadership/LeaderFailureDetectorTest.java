@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link LeaderFailureDetector}. */
 class LeaderFailureDetectorTest {
     private static final long TERM = 7;
     private static final long OVERDUE = 300;
@@ -102,7 +103,7 @@ class LeaderFailureDetectorTest {
 
         others.put("n3", withLog("n3", TERM, 39));
         watch.look();
-        assertThat(campaigns).as("as soon as they miss it too").hasSize(1);
+        assertThat(campaigns).as("once the others have lost contact too").hasSize(1);
     }
 
     @Test
@@ -128,7 +129,7 @@ class LeaderFailureDetectorTest {
         watch.look();
         others.put("n3", withLog("n3", TERM, 40));
         watch.look();
-        assertThat(campaigns).as("of equals the one with the later name").isEmpty();
+        assertThat(campaigns).as("on a tie, the member with the greater name wins").isEmpty();
 
         own = withLog("n2", TERM, 3);
         others.put("n3", withLog("n3", TERM - 1, 99));

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests {@link SharedKeepAlives}. */
 @Timeout(30)
 class SharedKeepAlivesTest {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();

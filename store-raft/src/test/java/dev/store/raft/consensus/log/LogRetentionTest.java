@@ -10,9 +10,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests {@link LogRetention}. */
 class LogRetentionTest {
     private static final long MIB = 1 << 20;
-    /** Ten files of 100 entries and 4 MiB each, and the one that is being written. */
+    /** Ten closed segments of 100 entries and 4 MiB each, plus the open segment. */
     private static final int FILES = 10;
 
     private static final long SNAPSHOT = 1_010;
@@ -70,7 +71,7 @@ class LogRetentionTest {
                 LogNeeds.Entry present = needs.add(() -> 1_012);
                 LogNeeds.Entry gone = needs.add(() -> LogNeeds.NOTHING)) {
             assertThat(retention.cut(SNAPSHOT, 100 * MIB))
-                    .as("the entry before the first one wanted stays too")
+                    .as("the entry before the first needed one is kept too")
                     .isEqualTo(449);
         }
         assertThat(retention.cut(SNAPSHOT, 100 * MIB)).isEqualTo(SNAPSHOT);

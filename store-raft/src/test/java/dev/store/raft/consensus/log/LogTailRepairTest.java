@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests {@link LogTailRepair}. */
 class LogTailRepairTest {
     private static final int PADDING = 4096;
 
@@ -145,7 +146,7 @@ class LogTailRepairTest {
             new SyncNote(folder).before(together[0], together[1]);
 
             assertThatThrownBy(() -> LogTailRepair.repair(folder, "n1"))
-                    .as("synced together: behind %d up to %d", together[0], together[1])
+                    .as("synced together: after %d up to %d", together[0], together[1])
                     .isInstanceOf(ReplicaException.class)
                     .hasMessageContaining("valid records follow");
         }
@@ -202,7 +203,7 @@ class LogTailRepairTest {
         assertThat(Files.readAllBytes(kept)).isEqualTo(Arrays.copyOfRange(sound, starts.get(9), end - 1));
     }
 
-    /** With a checksum over megabytes for each byte that could be a length, this took most of a minute. */
+    /** Regression: with a checksum over megabytes for each byte that could be a length, this took most of a minute. */
     @Test
     @Timeout(10)
     void halfOfALargeRecordIsCutOffSoon() throws IOException {

@@ -10,6 +10,7 @@ import java.nio.file.attribute.FileTime;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests {@link Quarantine}. */
 class QuarantineTest {
     @TempDir
     Path folder;

@@ -7,6 +7,7 @@ import dev.store.raft.consensus.membership.FounderRules.Verdict;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link FounderRules}. */
 class FounderRulesTest {
     private static final Following LEADER = new Following("n1", 1, "", 0, 1, 5, List.of("me"));
     private static final Following FOLLOWER = new Following("n2", 1, "n1", 0, 1, 5, List.of("me"));

@@ -8,6 +8,7 @@ import dev.store.api.error.StoreException;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link LeadershipTransfer}. */
 class LeadershipTransferTest {
     private static final RaftPeerId OLD = RaftPeerId.valueOf("n1");
     private static final RaftPeerId TARGET = RaftPeerId.valueOf("n2");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link IdleDetector}. */
 class IdleDetectorTest {
     private static final long MS = 1_000_000;
 

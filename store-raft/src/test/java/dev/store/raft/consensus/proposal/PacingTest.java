@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link Pacing}. */
 class PacingTest {
     private static final long TOOK = 2_000_000;
     private static final long NOW = 5_000_000_000L;

@@ -23,19 +23,21 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** What it costs to pack puts of 256 bytes into entries and to hand out their results; the log answers at once. */
+/**
+ * Measures the cost of batching 256-byte puts into entries and completing their results. The log responds immediately.
+ */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class ProposerBenchmark {
-    /** Commands that wait at the same time. */
+    /** The number of concurrent commands. */
     @Param({"1", "64", "1000"})
     public int commands;
 
     private final Command put = Cluster.put("k", "x".repeat(256));
     private @Nullable Proposer proposer;
 
-    /** Starts its thread. */
+    /** Starts the proposer thread. */
     @Setup(Level.Trial)
     public void start() {
         Leadership leadership = new Leadership(new Leadership.Listener() {
@@ -65,13 +67,13 @@ public class ProposerBenchmark {
         proposer = started;
     }
 
-    /** Ends it. */
+    /** Stops the proposer. */
     @TearDown(Level.Trial)
     public void close() {
         Objects.requireNonNull(proposer, "not started").close();
     }
 
-    /** All of them proposed, and all results there. */
+    /** Proposes all commands, and waits for all results. */
     @Benchmark
     public void proposals() {
         Proposer started = Objects.requireNonNull(proposer, "not started");

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests {@link Proposer}. */
 @Timeout(60)
 class ProposerTest {
     private final Command put = Cluster.put("k", "v");
@@ -37,7 +38,10 @@ class ProposerTest {
         public void lost() {}
     });
     private final Semaphore settled = new Semaphore(0);
-    /** While this is incomplete, the followers have replication links. They close once the proposer has asked for them. */
+    /**
+     * While this is incomplete, the followers have replication links. The links close once the proposer has asked about
+     * them.
+     */
     private volatile CompletableFuture<Boolean> closingLinks = CompletableFuture.completedFuture(false);
 
     private final Proposer proposer = started(submitted::add);
@@ -133,7 +137,7 @@ class ProposerTest {
     void nobodyIsToldThatNothingWasProposedWhileTheLogMayStillTakeIt() throws Exception {
         try (Proposer hasty = started(submitted::add, Duration.ZERO)) {
             CompletableFuture<CommandResult> result = hasty.propose(put);
-            // Handed over, but not appended yet: the process may have been stopped right there.
+            // Submitted, but not appended yet: the process may have been paused exactly there.
             nextEntry();
             hasty.expire();
             assertThat(result)

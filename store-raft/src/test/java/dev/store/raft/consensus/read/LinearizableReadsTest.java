@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests {@link LinearizableReads}. */
 @Timeout(30)
 class LinearizableReadsTest {
     private static final Duration PATIENT = Duration.ofSeconds(20);
@@ -104,14 +105,14 @@ class LinearizableReadsTest {
         LinearizableReads hasty = reads(Duration.ofMillis(20));
         CompletableFuture<Void> first = hasty.await(PATIENT);
         CompletableFuture<Void> second = hasty.await(PATIENT);
-        Cluster.await("a call that overtakes", () -> calls.size() >= 2);
+        Cluster.await("a call that supersedes the first", () -> calls.size() >= 2);
 
         calls.get(1).complete(1L);
         first.join();
         second.join();
         calls.get(0).completeExceptionally(noLeader());
 
-        // Whatever else was overtaken meanwhile, who comes now is served by a call that is sent now or later.
+        // Whichever calls were superseded meanwhile, a new reader is served by a call that is sent now or later.
         CompletableFuture<Void> third = hasty.await(PATIENT);
         Cluster.await("the third reader", () -> {
             calls.get(calls.size() - 1).complete(1L);
@@ -145,7 +146,7 @@ class LinearizableReadsTest {
     }
 
     private static ErrorCode failure(CompletableFuture<Void> reader) {
-        Cluster.await("an answer", reader::isDone);
+        Cluster.await("a response", reader::isDone);
         return reader.handle((ok, failure) -> ((StoreException) failure).code()).join();
     }
 

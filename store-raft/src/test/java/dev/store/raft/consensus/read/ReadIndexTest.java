@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests {@link ReadIndex}. */
 @Timeout(30)
 class ReadIndexTest {
     private static final long TERM = 7;
@@ -59,7 +60,7 @@ class ReadIndexTest {
         return calls.get(number);
     }
 
-    /** Nobody else is asked because an answer took long. */
+    /** Blocks the timer, so that a slow response does not cause other voters to be asked. */
     private void stopTime() {
         timer.shutdown();
     }
@@ -169,7 +170,7 @@ class ReadIndexTest {
         other.confirms();
         assertThat(read).isCompletedWithValue(41L);
 
-        // The next reader does not wait for the silent one at all.
+        // The next reader does not wait for the unresponsive voter at all.
         CompletableFuture<Long> next = readIndex.prove();
         assertThat(call(2).voter()).isEqualTo(other.voter());
         call(2).confirms();
@@ -268,7 +269,7 @@ class ReadIndexTest {
         CompletableFuture<Long> first = readIndex.prove();
         Cluster.await("an entry", () -> !entries.isEmpty());
         CompletableFuture<Long> second = readIndex.prove();
-        Cluster.await("another entry while the first is under way", () -> entries.size() == 2);
+        Cluster.await("another entry while the first is in flight", () -> entries.size() == 2);
         CompletableFuture<Long> third = readIndex.prove();
 
         entries.get(0).complete(true);
@@ -282,7 +283,7 @@ class ReadIndexTest {
     @Test
     void readersWaitForTheirEntryAsLongAsAWriteWould() {
         CompletableFuture<Long> read = readIndex.prove();
-        // Each of two voters is asked four times a second at most: longer than the two seconds of a round.
+        // Each of two voters is asked at most four times a second, so this takes longer than a round's two seconds.
         call(22);
 
         entries.get(0).complete(true);

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests {@link ReadYourWrites}. */
 @Timeout(30)
 class ReadYourWritesTest {
     private static final CommandResult AT_FIVE =

@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests {@link AppenderSignal}. */
 @Timeout(60)
 class AppenderSignalTest {
     private final AppenderSignal signal = new AppenderSignal("n2");

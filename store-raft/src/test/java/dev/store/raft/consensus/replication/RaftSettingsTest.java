@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 import org.apache.ratis.retry.RetryPolicy;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link RaftSettings}. */
 class RaftSettingsTest {
     @Test
     void memberThatIsBackHearsFromItsLeaderBeforeItCampaignsHoweverLongItWasAway() {

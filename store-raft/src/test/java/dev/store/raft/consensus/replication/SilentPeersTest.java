@@ -10,6 +10,7 @@ import java.util.function.LongFunction;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link SilentPeers}. */
 class SilentPeersTest {
     private static final RaftPeerId MEMBER = RaftPeerId.valueOf("n2");
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests {@link ArrivingSnapshots}. */
 class ArrivingSnapshotsTest {
     private static final long SECOND = 1_000_000_000L;
 
@@ -95,7 +96,7 @@ class ArrivingSnapshotsTest {
         now += 2 * SECOND;
     }
 
-    /** As a part of a table that arrives. */
+    /** Simulates the arrival of a chunk of an SST file. */
     private void receive(String transfer, int bytes) throws IOException {
         Path folder = Files.createDirectories(work.resolve(transfer).resolve("3_9"));
         Files.write(

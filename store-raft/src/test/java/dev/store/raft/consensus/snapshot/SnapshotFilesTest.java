@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests {@link SnapshotFiles}. */
 class SnapshotFilesTest {
     private static final Path OTHER_FILE_SYSTEM = Path.of("/dev/shm");
 

@@ -33,6 +33,7 @@ import org.apache.ratis.util.MD5FileUtil;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests {@link SnapshotParts}. */
 class SnapshotPartsTest {
     private static final int MIB = 1 << 20;
 
@@ -111,7 +112,7 @@ class SnapshotPartsTest {
                 "id", snapshot, folder, SnapshotParts.buffers(), InstallSnapshotRequestProto::getDefaultInstance);
     }
 
-    /** The array behind a part. */
+    /** The array that backs a chunk. */
     private static byte[] buffer(ByteString part) throws IOException {
         List<byte[]> found = new ArrayList<>();
         UnsafeByteOperations.unsafeWriteTo(part, new ByteOutput() {
@@ -144,7 +145,7 @@ class SnapshotPartsTest {
         return found.get(0);
     }
 
-    /** Checks what Ratis checks. */
+    /** A receiver that performs the same checks as Ratis. */
     private static final class Receiver {
         final Map<String, ByteArrayOutputStream> files = new TreeMap<>();
         boolean done;

@@ -11,6 +11,7 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link SnapshotRequests}. */
 class SnapshotRequestsTest {
     private final CompletableFuture<RaftClientReply> first = new CompletableFuture<>();
     private final CompletableFuture<RaftClientReply> second = new CompletableFuture<>();
@@ -25,7 +26,7 @@ class SnapshotRequestsTest {
         CompletableFuture<RaftClientReply> taken = take();
         assertThat(replies).containsExactly(second);
 
-        first.completeExceptionally(new TimeoutIOException("of a request that was answered long ago"));
+        first.completeExceptionally(new TimeoutIOException("timeout of a request that completed long ago"));
         assertThat(taken).isNotDone();
 
         second.complete(null);

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests {@link SnapshotStore}. */
 class SnapshotStoreTest {
     private static final int INSTALLATIONS = 200;
 
@@ -66,7 +67,7 @@ class SnapshotStoreTest {
         assertThat(kept()).containsExactlyInAnyOrder("1_8", "1_9");
     }
 
-    /** The thread that installs replaces the folder while that which takes snapshots goes on, as in Ratis. */
+    /** As in Ratis, the installing thread replaces the directory while another thread keeps taking snapshots. */
     @Test
     void snapshotsAreTakenWhileOthersAreInstalled() throws Exception {
         AtomicLong installed = new AtomicLong();
@@ -102,7 +103,7 @@ class SnapshotStoreTest {
         return store.publish(checkpoint, position(index), index);
     }
 
-    /** As {@code SnapshotManager.rename} of Ratis does. */
+    /** Installs a snapshot in the same way as Ratis' {@code SnapshotManager.rename}. */
     private void install(long index) {
         try {
             Path received = data.resolve("received");

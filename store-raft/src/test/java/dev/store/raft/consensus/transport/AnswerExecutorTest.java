@@ -11,6 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests {@link AnswerExecutor}. */
 @Timeout(60)
 class AnswerExecutorTest {
     private final ExecutorService others = Executors.newSingleThreadExecutor(new NamedThreads("peer-answers"));

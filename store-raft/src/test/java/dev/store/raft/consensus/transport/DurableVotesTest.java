@@ -15,6 +15,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link DurableVotes}. */
 class DurableVotesTest {
     private final List<String> seen = new ArrayList<>();
 

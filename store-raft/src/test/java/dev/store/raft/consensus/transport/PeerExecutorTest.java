@@ -8,6 +8,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests {@link PeerExecutor}. */
 @Timeout(60)
 class PeerExecutorTest {
     private final PeerExecutor executor = new PeerExecutor(new NamedThreads("peer-calls"));

@@ -14,6 +14,7 @@ import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link SnapshotReplyOrder}. */
 class SnapshotReplyOrderTest {
     private int requestedReplies;
 
