@@ -41,6 +41,8 @@ public final class ReplicaException extends RuntimeException {
         while (cause instanceof CompletionException && cause.getCause() != null) {
             cause = cause.getCause();
         }
-        return cause == null ? "Ratis rejected the request" : cause.getClass().getSimpleName() + ": " + cause.getMessage();
+        return cause == null
+                ? "Ratis rejected the request"
+                : cause.getClass().getSimpleName() + ": " + cause.getMessage();
     }
 }

@@ -90,8 +90,9 @@ public record ReplicaOptions(
 
         public Timings {
             if (electionMin.toMillis() < 50 || electionMax.compareTo(electionMin) <= 0) {
-                throw new IllegalArgumentException("election timeouts: " + electionMin.toMillis() + " to "
-                        + electionMax.toMillis() + " ms (expected: a minimum of at least 50 ms, and a maximum above the minimum)");
+                throw new IllegalArgumentException(
+                        "election timeouts: " + electionMin.toMillis() + " to " + electionMax.toMillis()
+                                + " ms (expected: a minimum of at least 50 ms, and a maximum above the minimum)");
             }
             if (proposalTimeout.compareTo(electionMax) <= 0) {
                 throw new IllegalArgumentException("proposal timeout: " + proposalTimeout.toMillis()

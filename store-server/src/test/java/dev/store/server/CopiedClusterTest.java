@@ -36,8 +36,8 @@ class CopiedClusterTest {
 
                 for (Node node : copy.nodes()) {
                     assertThatThrownBy(() -> copy.restart(node))
-                            .hasMessageContaining(
-                                    "is already running at " + original.named(node.name()).clientEndpoint())
+                            .hasMessageContaining("is already running at "
+                                    + original.named(node.name()).clientEndpoint())
                             .hasMessageContaining("one of the two directories is a copy");
                 }
 

@@ -86,7 +86,8 @@ class DiskSpaceIT {
 
             Await.until(Await.PATIENCE, "a rejected write", () -> refused(client));
             assertThat(node.client().status().getProblemsList())
-                    .anyMatch(problem -> problem.contains("MiB free") && problem.contains("writes that add data are rejected"));
+                    .anyMatch(problem ->
+                            problem.contains("MiB free") && problem.contains("writes that add data are rejected"));
             client.kv().delete("before").join();
 
             node.disk().free();

@@ -139,7 +139,8 @@ class IdentityIT {
         other.start();
         assertThat(other.awaitExit(Await.PATIENCE)).isEqualTo(DATA_REFUSED);
         assertThat(other.logTail(5))
-                .contains("member \"" + running.name() + "\" of this cluster is already running at " + running.clientEndpoint());
+                .contains("member \"" + running.name() + "\" of this cluster is already running at "
+                        + running.clientEndpoint());
     }
 
     private static void othersAreFoundWhereTheyAre(Cluster cluster, List<Node> moved) {

@@ -71,8 +71,7 @@ public final class EntryUnderWay implements EntryGuard {
             open();
         }
         if (!steppedOver.isEmpty() && steppedOver.equals(name(position, entry))) {
-            warnings.accept(
-                    "log entry " + steppedOver + " is skipped because of raft.step-over: " + describe(entry));
+            warnings.accept("log entry " + steppedOver + " is skipped because of raft.step-over: " + describe(entry));
             return false;
         }
         boolean again = position.index() == endedAt && entry.getWallTimeMs() == endedAtStamp;
@@ -81,7 +80,7 @@ public final class EntryUnderWay implements EntryGuard {
                     "applying log entry " + name(position, entry) + " again; this process crashed while applying it "
                             + (ends == 1 ? "last time" : "the last " + ends + " times") + ": " + describe(entry)
                             + "; if it crashes again, see \"Crash loop on a bad log entry\" in"
-                                    + " docs/operations/troubleshooting.md");
+                            + " docs/operations/troubleshooting.md");
         }
         write(position.index(), entry.getWallTimeMs(), again ? ends + 1 : 1);
         return true;

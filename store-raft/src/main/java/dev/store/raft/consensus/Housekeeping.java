@@ -97,7 +97,8 @@ final class Housekeeping {
         long log = core.raft().division().getRaftLog().getNextIndex() - 1;
         SnapshotStore.Snapshot snapshot = core.snapshots().latest();
         long reached = Math.max(log, snapshot == null ? -1 : snapshot.position().getIndex());
-        LogEnd.require(core.options(), "the state machine has applied", core.applied().index(), reached);
+        LogEnd.require(
+                core.options(), "the state machine has applied", core.applied().index(), reached);
     }
 
     CompletableFuture<SnapshotFile> writeSnapshot(Path file) {

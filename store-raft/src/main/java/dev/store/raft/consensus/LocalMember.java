@@ -244,7 +244,7 @@ final class LocalMember implements MemberCalls {
     }
 
     private static <T> CompletableFuture<T> notLeader() {
-        return CompletableFuture.failedFuture(
-                new StoreException(ErrorCode.NO_LEADER, "no leader: this member is not the leader; nothing was proposed"));
+        return CompletableFuture.failedFuture(new StoreException(
+                ErrorCode.NO_LEADER, "no leader: this member is not the leader; nothing was proposed"));
     }
 }

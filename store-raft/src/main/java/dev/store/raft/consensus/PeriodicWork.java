@@ -88,7 +88,8 @@ final class PeriodicWork {
             // On a removed member this fails every time until the process exits.
             if (!watchFails) {
                 watchFails = true;
-                LOG.error("cannot monitor the leader; retrying, and suppressing this message until a check succeeds", e);
+                LOG.error(
+                        "cannot monitor the leader; retrying, and suppressing this message until a check succeeds", e);
             }
             return EVERY_MS;
         }

@@ -395,7 +395,10 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         } else {
             // The apply thread may still be running, and RocksDB must not be closed under it. The process is exiting
             // anyway.
-            LOG.warn("member {}: Ratis did not shut down within {}", options.self().name(), RAFT_END);
+            LOG.warn(
+                    "member {}: Ratis did not shut down within {}",
+                    options.self().name(),
+                    RAFT_END);
         }
     }
 

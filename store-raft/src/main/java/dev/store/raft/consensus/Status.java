@@ -195,7 +195,8 @@ final class Status {
         long aheadSeconds = (newestMs - clockMs) / 1_000;
         return aheadSeconds <= 60
                 ? List.of()
-                : List.of("clock: the latest write has a timestamp " + aheadSeconds + " s ahead of this member's clock; one member's clock is or was wrong: compare `date -u`"
+                : List.of("clock: the latest write has a timestamp " + aheadSeconds
+                        + " s ahead of this member's clock; one member's clock is or was wrong: compare `date -u`"
                         + " on all members, and correct the one that differs");
     }
 

@@ -354,7 +354,9 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
             Path folder = snapshots.newCheckpointFolder(position);
             keyspace().checkpoint(folder);
             if (!snapshots.publish(folder, position, keyspace().revision())) {
-                LOG.info("snapshot at index {} discarded: a snapshot from another member is being installed", position.getIndex());
+                LOG.info(
+                        "snapshot at index {} discarded: a snapshot from another member is being installed",
+                        position.getIndex());
                 return RaftLog.INVALID_LOG_INDEX;
             }
             LOG.info(

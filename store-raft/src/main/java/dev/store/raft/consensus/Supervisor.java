@@ -115,7 +115,8 @@ final class Supervisor {
         }
         return System.nanoTime() - closedAt > ORDER_NANOS
                 ? "Ratis has closed the log of member \""
-                        + core.options().self().name() + "\"; see the preceding log lines for the reason. Start it again"
+                        + core.options().self().name()
+                        + "\"; see the preceding log lines for the reason. Start it again"
                 : null;
     }
 

@@ -116,7 +116,8 @@ final class PhysicalCompactor {
     private static StoreException stoppedBefore(long revision) {
         return new StoreException(
                 ErrorCode.NOT_READY,
-                "history up to revision " + revision + " is compacted, but its rows are not removed yet: this member is stopping, or has"
+                "history up to revision " + revision
+                        + " is compacted, but its rows are not removed yet: this member is stopping, or has"
                         + " installed a snapshot");
     }
 

@@ -170,7 +170,8 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
         if (contested != 0) {
             throw new StoreException(
                     ErrorCode.OUTCOME_UNKNOWN,
-                    "lease " + contested + " may be expiring because its keepalive took too long; send the keepalive again");
+                    "lease " + contested
+                            + " may be expiring because its keepalive took too long; send the keepalive again");
         }
         return granted;
     }

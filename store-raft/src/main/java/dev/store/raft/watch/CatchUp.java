@@ -139,8 +139,8 @@ final class CatchUp {
         History.HistoryPage page = history.read(query(watcher.spec()), from, begun, current);
         ByteString brokenOff = page.brokenOffAt();
         if (page.throughRevision() < from && brokenOff == null) {
-            throw new IllegalStateException(
-                    "history: scanned through revision " + page.throughRevision() + " (expected: at least " + from + ")");
+            throw new IllegalStateException("history: scanned through revision " + page.throughRevision()
+                    + " (expected: at least " + from + ")");
         }
         List<Delivery> found = new ArrayList<>();
         for (RevisionEvents revision : page.revisions()) {

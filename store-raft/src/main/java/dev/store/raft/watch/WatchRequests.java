@@ -16,10 +16,12 @@ public final class WatchRequests {
         Requests.nonNegative("watch_id", create.getWatchId());
         Requests.nonNegative("start_revision", create.getStartRevision());
         if (create.getSnapshot() && create.getStartRevision() != 0) {
-            throw Requests.invalid("start_revision: " + create.getStartRevision() + " (expected: 0 together with snapshot)");
+            throw Requests.invalid(
+                    "start_revision: " + create.getStartRevision() + " (expected: 0 together with snapshot)");
         }
         if (create.getNoPut() && create.getNoDelete()) {
-            throw Requests.invalid("no_delete: true (expected: false together with no_put, the watch would see nothing)");
+            throw Requests.invalid(
+                    "no_delete: true (expected: false together with no_put, the watch would see nothing)");
         }
         if (create.getProgressIntervalMs() != 0) {
             Requests.between(

@@ -120,7 +120,8 @@ class AddMemberTest {
 
             var first = older.setConfiguration(add);
             Cluster.await(
-                    "n2 to report a fatal error", () -> !cluster.node("n2").parts().fatal.isEmpty());
+                    "n2 to report a fatal error",
+                    () -> !cluster.node("n2").parts().fatal.isEmpty());
             assertThat(cluster.node("n2").parts().fatal.get(0)).contains("start it again");
             cluster.stop("n2");
             cluster.restart("n2");

@@ -37,7 +37,8 @@ class EntryUnderWayTest {
             assertThatThrownBy(() -> replay(guard(""))).isInstanceOf(OutOfMemoryError.class);
         }
         assertThat(warnings).hasSize(2);
-        assertThat(warnings.get(0)).contains("log entry " + name + " again", "crashed while applying it last time", "deadly");
+        assertThat(warnings.get(0))
+                .contains("log entry " + name + " again", "crashed while applying it last time", "deadly");
         assertThat(warnings.get(1)).contains("crashed while applying it the last 2 times");
     }
 

@@ -47,8 +47,8 @@ final class LeasePromises {
             throw new BrokenPromise(
                     "Lease",
                     "never expires before its TTL has passed since the last acknowledged grant or keepalive",
-                    "lease " + lease + " expired at " + ended / 1_000_000 + " ms, promised until " + promised / 1_000_000
-                            + " ms");
+                    "lease " + lease + " expired at " + ended / 1_000_000 + " ms, promised until "
+                            + promised / 1_000_000 + " ms");
         }
     }
 }

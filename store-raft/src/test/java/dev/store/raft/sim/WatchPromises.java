@@ -23,7 +23,8 @@ final class WatchPromises {
     private static final String RELIABLE = "no event is skipped";
     private static final String ATOMIC = "the events of a revision arrive together";
     private static final String RESUMABLE = "a watch can start from any revision that is still kept";
-    private static final String BOOKMARKABLE = "progress R: every event up to R has arrived, and every later event has a higher revision";
+    private static final String BOOKMARKABLE =
+            "progress R: every event up to R has arrived, and every later event has a higher revision";
     private static final String SNAPSHOT = "the snapshot is the state at its revision, and the changes after it follow";
 
     private final SimTruth truth;
@@ -142,7 +143,11 @@ final class WatchPromises {
         long next = position < 0 ? spec.startRevision() : position + 1;
         boolean justified = (spec.snapshot() && position < 0) || next < compactRevision;
         check(justified, "Resumable", RESUMABLE, canceled + ", but next is " + next);
-        check(canceled.compactRevision() <= compactRevision, "Resumable", RESUMABLE, canceled + " names a compaction revision that does not exist");
+        check(
+                canceled.compactRevision() <= compactRevision,
+                "Resumable",
+                RESUMABLE,
+                canceled + " names a compaction revision that does not exist");
     }
 
     /** Checks that all events have arrived, once the simulation is idle. */

@@ -125,7 +125,8 @@ public final class DataFolder implements AutoCloseable {
         }
         if (lock == null) {
             channel.close();
-            throw new ReplicaException("data directory " + folder + ": in use by another process (expected: one node for each data directory)");
+            throw new ReplicaException("data directory " + folder
+                    + ": in use by another process (expected: one node for each data directory)");
         }
         return channel;
     }
@@ -160,7 +161,8 @@ public final class DataFolder implements AutoCloseable {
                     + " (expected: " + options.groupId() + ")");
         }
         if (Files.exists(folder.resolve(DIVERGED))) {
-            throw new ReplicaException("data directory " + folder + ": its state differs from that of the other members ("
+            throw new ReplicaException("data directory " + folder
+                    + ": its state differs from that of the other members ("
                     + Files.readString(folder.resolve(DIVERGED)).strip() + "). Remove member \""
                     + options.self().name() + "\" from the cluster, empty the directory, and add the member again");
         }

@@ -51,6 +51,7 @@ public final class RatisInternals {
     }
 
     private static IllegalStateException changed(Class<?> type, String name, ReflectiveOperationException cause) {
-        return new IllegalStateException("this version of Ratis has no accessible " + type.getName() + "." + name, cause);
+        return new IllegalStateException(
+                "this version of Ratis has no accessible " + type.getName() + "." + name, cause);
     }
 }

@@ -187,7 +187,8 @@ final class LeaderCalls {
                     result.completeExceptionally(new StoreException(
                             ErrorCode.OUTCOME_UNKNOWN,
                             "outcome unknown: member \"" + RaftIds.name(attempt.target.name())
-                                    + "\" received the request as the leader and has not responded; \"" + RaftIds.name(leaderNow)
+                                    + "\" received the request as the leader and has not responded; \""
+                                    + RaftIds.name(leaderNow)
                                     + "\" is the leader now"));
                 } else {
                     maybeDone |= repeat == Repeat.RECOGNISED;

@@ -34,9 +34,9 @@ public final class LogDamage {
                 if (damage != null) {
                     return damage
                             + ". Its entries may be lost on this member, but the other members have them."
-                                    + " Run store member remove "
+                            + " Run store member remove "
                             + member + "; then empty the data directory, start the node with cluster.join: true,"
-                                    + " and run store member add " + member;
+                            + " and run store member add " + member;
                 }
             }
             return null;

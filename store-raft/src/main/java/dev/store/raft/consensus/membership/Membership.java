@@ -188,7 +188,9 @@ public final class Membership {
         var unused = change.whenComplete((done, failure) -> {
             relisting.set(false);
             if (failure != null) {
-                LOG.info("cannot update the members' addresses in the configuration, will retry: {}", ReplicaException.describe(failure));
+                LOG.info(
+                        "cannot update the members' addresses in the configuration, will retry: {}",
+                        ReplicaException.describe(failure));
             }
         });
     }

@@ -30,8 +30,9 @@ final class QuorumLoss {
 
     private static final long ANSWER_MS = 1_000;
 
-    private static final String EMPTY = "has an empty data directory and cannot vote until a leader has sent it the log; is its node.data"
-            + " the right directory, and is it mounted?";
+    private static final String EMPTY =
+            "has an empty data directory and cannot vote until a leader has sent it the log; is its node.data"
+                    + " the right directory, and is it mounted?";
 
     private final RaftPort raft;
     private final Voters voters;
@@ -88,7 +89,8 @@ final class QuorumLoss {
         for (Map.Entry<RaftPeer, CompletableFuture<Answer>> each : answers.entrySet()) {
             Answer answer = each.getValue().join();
             if (!answer.leader.isEmpty()) {
-                return "\"" + RaftIds.name(answer.leader) + "\" is the leader, but its messages do not arrive here: can it reach "
+                return "\"" + RaftIds.name(answer.leader)
+                        + "\" is the leader, but its messages do not arrive here: can it reach "
                         + ownRaftEndpoint() + ", or is another node running as member \""
                         + RaftIds.name(raft.self()) + "\" (store member list)?";
             }

@@ -117,9 +117,9 @@ final class Relocation {
                 throw new ReplicaException(
                         "data directory " + options.dataFolder() + ": " + failure.getMessage()
                                 + ", so one of the two directories is a copy (expected: the other node is"
-                                        + " stopped, if this node is to be the member). To create a separate"
-                                        + " cluster, save a snapshot (store snapshot save) and restore it under"
-                                        + " another name (store snapshot restore)",
+                                + " stopped, if this node is to be the member). To create a separate"
+                                + " cluster, save a snapshot (store snapshot save) and restore it under"
+                                + " another name (store snapshot restore)",
                         e);
             }
         } catch (TimeoutException e) {

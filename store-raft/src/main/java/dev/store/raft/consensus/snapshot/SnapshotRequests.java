@@ -33,7 +33,8 @@ final class SnapshotRequests {
                 .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         failure instanceof TimeoutException
-                                ? new IOException("the apply thread did not take it within " + PATIENCE.toSeconds() + " s")
+                                ? new IOException(
+                                        "the apply thread did not take it within " + PATIENCE.toSeconds() + " s")
                                 : failure));
     }
 

@@ -89,7 +89,8 @@ public final class SnapshotRestore {
             throws IOException {
         SnapshotManifest manifest = SnapshotManifest.decode(read(zip, SnapshotWriter.MANIFEST));
         if (manifest.groupId().equals(groupId.toString())) {
-            throw new ReplicaException("cluster id: " + groupId + " belongs to the cluster that the snapshot was taken from (expected: a new id, so that"
+            throw new ReplicaException("cluster id: " + groupId
+                    + " belongs to the cluster that the snapshot was taken from (expected: a new id, so that"
                     + " members of the two clusters never mix)");
         }
         Path snapshot = folder.resolve("snapshots").resolve(FIRST_TERM + "_" + manifest.index());

@@ -111,7 +111,8 @@ public final class RecipientCheck implements ServerInterceptor {
         return message instanceof RequestVoteRequestProto vote
                         && vote.getCandidateLastEntry().getTerm() > 0
                         && forgetful.getAsBoolean()
-                ? "member " + self + " has an empty data directory, and does not vote until a leader has sent it the log"
+                ? "member " + self
+                        + " has an empty data directory, and does not vote until a leader has sent it the log"
                 : null;
     }
 

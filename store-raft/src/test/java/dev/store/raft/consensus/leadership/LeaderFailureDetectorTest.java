@@ -129,7 +129,9 @@ class LeaderFailureDetectorTest {
         watch.look();
         others.put("n3", withLog("n3", TERM, 40));
         watch.look();
-        assertThat(campaigns).as("on a tie, the member with the greater name wins").isEmpty();
+        assertThat(campaigns)
+                .as("on a tie, the member with the greater name wins")
+                .isEmpty();
 
         own = withLog("n2", TERM, 3);
         others.put("n3", withLog("n3", TERM - 1, 99));
