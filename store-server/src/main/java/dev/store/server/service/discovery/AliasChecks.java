@@ -4,9 +4,7 @@ import dev.store.api.v1.AliasCheck;
 import dev.store.api.v1.Check;
 import dev.store.api.v1.CheckState;
 import dev.store.api.v1.HealthStatus;
-import dev.store.api.v1.MemberRole;
 import dev.store.raft.Caller;
-import dev.store.raft.Replica;
 import dev.store.server.core.records.Instances;
 import java.util.List;
 import java.util.Set;
@@ -17,22 +15,16 @@ import java.util.stream.Stream;
 final class AliasChecks {
     private static final Caller JOB = Caller.job("checks");
 
-    private final Replica replica;
     private final Registry registry;
     private final ServiceView view;
     private final Set<CheckId> inFlight = ConcurrentHashMap.newKeySet();
 
-    AliasChecks(Replica replica, Registry registry) {
-        this.replica = replica;
+    AliasChecks(Registry registry) {
         this.registry = registry;
         this.view = registry.view();
     }
 
     void run() {
-        var info = replica.info();
-        if (info.role() != MemberRole.MEMBER_ROLE_LEADER || !info.ready()) {
-            return;
-        }
         for (String namespace : view.namespaces()) {
             for (LiveInstance live : view.find(namespace, InstanceIndex.By.ALIAS, "")) {
                 live.instance().getChecksList().stream()

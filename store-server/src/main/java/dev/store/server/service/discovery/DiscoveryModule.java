@@ -68,7 +68,7 @@ public final class DiscoveryModule implements ServerModule {
         NodeThreads threads = core.threads();
         Reaper reaper = new Reaper(core.replica(), registry, System::nanoTime);
         threads.every(Duration.ofMillis(250), "instances", reaper::run);
-        threads.every(Duration.ofMillis(250), "aliases", new AliasChecks(core.replica(), registry)::run);
+        core.everyOnLeader(Duration.ofMillis(250), "aliases", new AliasChecks(registry)::run);
         threads.every(Duration.ofSeconds(1), "outputs", registry::writeLateOutputs);
         ChecksSettings checks = core.settings().checks();
         if (checks.enabled()) {
