@@ -18,7 +18,7 @@ public record Caller(String principal, List<String> roles, List<Grant> grants, O
                 response.getPrincipal(),
                 List.copyOf(response.getRolesList()),
                 Grant.listOf(response.getGrantsList()),
-                Times.of(response.getExpiresAtMs()),
+                ExpiryTimes.of(response.getExpiresAtMs()),
                 Mode.of(response.getMode()));
     }
 }

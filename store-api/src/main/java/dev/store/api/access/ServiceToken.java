@@ -18,7 +18,7 @@ public record ServiceToken(
         return new ServiceToken(
                 token.getName(),
                 List.copyOf(token.getRolesList()),
-                Times.of(token.getExpiresAtMs()),
+                ExpiryTimes.of(token.getExpiresAtMs()),
                 Instant.ofEpochMilli(token.getCreatedAtMs()),
                 token.getCreatedBy());
     }

@@ -61,7 +61,7 @@ class AccessClientTest {
     }
 
     @Test
-    void aRoleIsMadeOfGrantsAndComesBackAsIt() {
+    void aRoleRoundTripsWithItsGrants() {
         Grant shop = Grant.of(Kind.KEYS, Action.WRITE, Action.READ).in("eu-*").on(Keys.prefix("shop/"));
 
         Role role = store.access()
@@ -88,7 +88,7 @@ class AccessClientTest {
     }
 
     @Test
-    void aChangeIsNotRepeatedWhenItsOutcomeIsNotKnown() {
+    void aWriteWithUnknownOutcomeIsNotRetried() {
         assertThatThrownBy(() ->
                         store.access().users().create("lost", "secret horse").join())
                 .isInstanceOf(CompletionException.class)
@@ -104,7 +104,7 @@ class AccessClientTest {
     }
 
     @Test
-    void whatIsSecretIsInTheAnswerButNotInItsText() {
+    void secretsAreInTheResponseButNotInToString() {
         NewToken token = store.access()
                 .tokens()
                 .create("ci", Duration.ofDays(1), "reader")
@@ -117,7 +117,7 @@ class AccessClientTest {
     }
 
     @Test
-    void whatANewerMemberSaysIsUnknownAndNoFailure() {
+    void enumValuesOfANewerMemberBecomeUnknown() {
         Caller caller = store.access().whoAmI().join();
 
         assertThat(caller.mode()).isEqualTo(Mode.UNKNOWN);
@@ -129,7 +129,7 @@ class AccessClientTest {
     private static final class FakeAccess extends AccessGrpc.AccessImplBase {
         private int lost;
 
-        private static <R> void answer(R response, StreamObserver<R> out) {
+        private static <R> void response(R response, StreamObserver<R> out) {
             out.onNext(response);
             out.onCompleted();
         }
@@ -138,7 +138,7 @@ class AccessClientTest {
         public void changeRole(ChangeRoleRequest request, StreamObserver<ChangeRoleResponse> out) {
             AccessRole.Builder role =
                     AccessRole.newBuilder().setName(request.getName()).addAllGrants(request.getAddGrantsList());
-            answer(ChangeRoleResponse.newBuilder().setRole(role).build(), out);
+            response(ChangeRoleResponse.newBuilder().setRole(role).build(), out);
         }
 
         @Override
@@ -150,14 +150,14 @@ class AccessClientTest {
             }
             AccessUser.Builder user =
                     AccessUser.newBuilder().setName(request.getName()).addAllRoles(request.getAddRolesList());
-            answer(ChangeUserResponse.newBuilder().setUser(user).build(), out);
+            response(ChangeUserResponse.newBuilder().setUser(user).build(), out);
         }
 
         @Override
         public void checkAccess(CheckAccessRequest request, StreamObserver<CheckAccessResponse> out) {
             CheckAccessResponse.Builder response = CheckAccessResponse.newBuilder();
             if (request.getPrincipal().isEmpty()) {
-                answer(response.setReason("nobody").build(), out);
+                response(response.setReason("nobody").build(), out);
                 return;
             }
             dev.store.api.v1.Grant.Builder grant = dev.store.api.v1.Grant.newBuilder()
@@ -168,12 +168,12 @@ class AccessClientTest {
             DecidingGrant.Builder deciding = DecidingGrant.newBuilder()
                     .setRole("of " + request.getPrincipal())
                     .setGrant(grant);
-            answer(response.setAllowed(true).addDeciding(deciding).build(), out);
+            response(response.setAllowed(true).addDeciding(deciding).build(), out);
         }
 
         @Override
         public void createToken(CreateTokenRequest request, StreamObserver<CreateTokenResponse> out) {
-            answer(
+            response(
                     CreateTokenResponse.newBuilder()
                             .setSecret("secret " + request.getTtlMs())
                             .build(),
@@ -182,7 +182,7 @@ class AccessClientTest {
 
         @Override
         public void login(LoginRequest request, StreamObserver<LoginResponse> out) {
-            answer(
+            response(
                     LoginResponse.newBuilder()
                             .setToken("token of " + request.getUser())
                             .build(),
@@ -197,7 +197,7 @@ class AccessClientTest {
                     .setExpiresAtMs(5)
                     .addGrants(dev.store.api.v1.Grant.newBuilder().setKindValue(99))
                     .build();
-            answer(response, out);
+            response(response, out);
         }
     }
 }
