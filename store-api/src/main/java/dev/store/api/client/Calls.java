@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class Calls {
-    private final Scope scope;
+    private final CallScope scope;
 
-    Calls(Scope scope) {
+    Calls(CallScope scope) {
         this.scope = scope;
     }
 
@@ -100,7 +100,7 @@ public final class Calls {
     /** Sends a read or another idempotent call, which is retried regardless of the outcome of earlier attempts. */
     public <Q, R> CompletableFuture<R> repeatable(
             MethodDescriptor<Q, R> method, Q request, Function<R, ResponseHeader> header) {
-        return call(method, Retry.READ, operation -> request, header);
+        return call(method, RetryPolicy.READ, operation -> request, header);
     }
 
     /**
@@ -110,7 +110,7 @@ public final class Calls {
             MethodDescriptor<Q, R> method,
             Function<@Nullable OperationId, Q> request,
             Function<R, ResponseHeader> header) {
-        return call(method, Call.mutation(scope), request, header);
+        return call(method, RetryingCall.mutation(scope), request, header);
     }
 
     /**
@@ -119,15 +119,15 @@ public final class Calls {
      */
     public <Q, R> CompletableFuture<R> once(
             MethodDescriptor<Q, R> method, Q request, Function<R, ResponseHeader> header) {
-        return call(method, Retry.ONCE, operation -> request, header);
+        return call(method, RetryPolicy.ONCE, operation -> request, header);
     }
 
     private <Q, R> CompletableFuture<R> call(
             MethodDescriptor<Q, R> method,
-            Retry retry,
+            RetryPolicy retry,
             Function<@Nullable OperationId, Q> request,
             Function<R, ResponseHeader> header) {
-        return new Call<Q, R, R>(scope, method, retry) {
+        return new RetryingCall<Q, R, R>(scope, method, retry) {
             @Override
             Q request(@Nullable OperationId operation) {
                 return request.apply(operation);
@@ -139,7 +139,7 @@ public final class Calls {
             }
 
             @Override
-            R answer(R response) {
+            R toResult(R response) {
                 scope.session.saw(header(response).getRevision());
                 return response;
             }
@@ -190,7 +190,7 @@ public final class Calls {
         private final ManagedChannel channel;
         private final ClientCall<Q, R> call;
         private final StreamListener<R> listener;
-        private boolean answered;
+        private boolean responded;
         private boolean ended;
         private volatile boolean canceled;
 
@@ -243,8 +243,8 @@ public final class Calls {
 
         @Override
         public void onMessage(R message) {
-            if (!answered) {
-                answered = true;
+            if (!responded) {
+                responded = true;
                 endpoint.succeeded();
             }
             listener.onMessage(message);
@@ -261,7 +261,7 @@ public final class Calls {
                 return;
             }
             StoreException error =
-                    Failures.of(status, trailers, call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), endpoint);
+                    StatusTranslator.of(status, trailers, call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), endpoint);
             if (!canceled) {
                 endpoint.failed(error.code(), channel);
             }

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * not retried; check {@link #members()} before you repeat it.
  */
 public final class ClusterClient {
-    private final Scope scope;
+    private final CallScope scope;
 
-    ClusterClient(Scope scope) {
+    ClusterClient(CallScope scope) {
         this.scope = scope;
     }
 
@@ -37,15 +37,15 @@ public final class ClusterClient {
 
     /** Lists the members with their state. Each member has 2 s to report its state. */
     public CompletableFuture<MemberList> members() {
-        return new Call<MembersRequest, MembersResponse, MemberList>(
-                scope, ClusterGrpc.getMembersMethod(), Retry.READ) {
+        return new RetryingCall<MembersRequest, MembersResponse, MemberList>(
+                scope, ClusterGrpc.getMembersMethod(), RetryPolicy.READ) {
             @Override
             MembersRequest request(@Nullable OperationId operation) {
                 return MembersRequest.getDefaultInstance();
             }
 
             @Override
-            MemberList answer(MembersResponse response) {
+            MemberList toResult(MembersResponse response) {
                 return MemberList.of(response.getHeader(), response.getMembersList());
             }
         }.start();
@@ -84,15 +84,15 @@ public final class ClusterClient {
 
     /** Transfers leadership to the voter with this name. An empty name lets the leader choose. */
     public CompletableFuture<LeadershipTransfer> transferLeadership(String name) {
-        return new Call<TransferLeadershipRequest, TransferLeadershipResponse, LeadershipTransfer>(
-                scope, ClusterGrpc.getTransferLeadershipMethod(), Retry.ONCE) {
+        return new RetryingCall<TransferLeadershipRequest, TransferLeadershipResponse, LeadershipTransfer>(
+                scope, ClusterGrpc.getTransferLeadershipMethod(), RetryPolicy.ONCE) {
             @Override
             TransferLeadershipRequest request(@Nullable OperationId operation) {
                 return TransferLeadershipRequest.newBuilder().setName(name).build();
             }
 
             @Override
-            LeadershipTransfer answer(TransferLeadershipResponse response) {
+            LeadershipTransfer toResult(TransferLeadershipResponse response) {
                 return new LeadershipTransfer(Header.of(response.getHeader()), response.getLeader());
             }
         }.start();
@@ -108,21 +108,21 @@ public final class ClusterClient {
                 }
             }
             if (!addresses.isEmpty()) {
-                scope.connection.endpoints().replace(Addresses.parse(String.join(",", addresses)));
+                scope.connection.endpoints().replace(EndpointParser.parse(String.join(",", addresses)));
             }
             return scope.connection.endpoints().addresses();
         });
     }
 
     private <Q> CompletableFuture<MemberList> change(MethodDescriptor<Q, MemberChangeResponse> method, Q request) {
-        return new Call<Q, MemberChangeResponse, MemberList>(scope, method, Retry.ONCE) {
+        return new RetryingCall<Q, MemberChangeResponse, MemberList>(scope, method, RetryPolicy.ONCE) {
             @Override
             Q request(@Nullable OperationId operation) {
                 return request;
             }
 
             @Override
-            MemberList answer(MemberChangeResponse response) {
+            MemberList toResult(MemberChangeResponse response) {
                 return MemberList.of(response.getHeader(), response.getMembersList());
             }
         }.start();

@@ -12,7 +12,7 @@ final class ColdStart {
     private final long begunNanos = System.nanoTime();
     private volatile boolean over;
 
-    boolean lasts() {
+    boolean isActive() {
         return !over && System.nanoTime() - begunNanos < LONGEST_NANOS;
     }
 

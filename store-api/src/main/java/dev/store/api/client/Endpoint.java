@@ -13,14 +13,14 @@ final class Endpoint {
     private static final long CONNECTING_NANOS = 4_000_000_000L;
 
     private final String address;
-    private final ChannelMaker maker;
+    private final ChannelFactory maker;
     private volatile @Nullable ManagedChannel channel;
     private long openedNanos;
     private volatile int failures;
     private volatile long avoidUntilNanos;
     private volatile boolean closed;
 
-    Endpoint(String address, ChannelMaker maker) {
+    Endpoint(String address, ChannelFactory maker) {
         this.address = address;
         this.maker = maker;
     }
@@ -79,10 +79,10 @@ final class Endpoint {
                     channel = null;
                     used.shutdown();
                 }
-                punish();
+                penalize();
             }
             // An overloaded member is avoided too, because others may have capacity.
-            case CONNECTION_LOST, NO_LEADER, NOT_READY, REVISION_NOT_REACHED, DEADLINE_EXCEEDED, OVERLOADED -> punish();
+            case CONNECTION_LOST, NO_LEADER, NOT_READY, REVISION_NOT_REACHED, DEADLINE_EXCEEDED, OVERLOADED -> penalize();
             default -> {
                 // The error is about the request, not about the member.
             }
@@ -94,17 +94,17 @@ final class Endpoint {
      */
     private boolean isStillConnecting(ManagedChannel used) {
         return (System.nanoTime() - openedNanos < CONNECTING_NANOS
-                        || maker.coldStart().lasts())
+                        || maker.coldStart().isActive())
                 && used.getState(false) == ConnectivityState.CONNECTING;
     }
 
     /** Whether the member may be unreachable only because this process is still starting up. */
     boolean needsMoreTime() {
         ManagedChannel open = channel;
-        return open != null && maker.coldStart().lasts() && open.getState(false) == ConnectivityState.CONNECTING;
+        return open != null && maker.coldStart().isActive() && open.getState(false) == ConnectivityState.CONNECTING;
     }
 
-    private void punish() {
+    private void penalize() {
         long now = System.nanoTime();
         if (avoided(now)) {
             return; // Calls that failed together count once.

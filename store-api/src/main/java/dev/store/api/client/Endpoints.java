@@ -18,30 +18,30 @@ final class Endpoints {
     private static final long SHORTEST_STAY_NANOS = TimeUnit.MINUTES.toNanos(10);
     private static final long LONGEST_STAY_NANOS = TimeUnit.MINUTES.toNanos(30);
 
-    private final ChannelMaker maker;
-    private final boolean byChance;
+    private final ChannelFactory maker;
+    private final boolean shuffled;
     private final List<Endpoint> others = new ArrayList<>(0);
     private volatile List<Endpoint> all;
     private volatile int preferred;
-    private volatile long stayUntilNanos;
+    private volatile long rebalanceAtNanos;
     private boolean closed;
 
     /**
      * Creates the endpoints.
      *
-     * @param byChance true to choose members at random, false to try them in list order
+     * @param shuffled true to choose members at random, false to try them in list order
      */
-    Endpoints(List<String> addresses, ChannelMaker maker, boolean byChance) {
+    Endpoints(List<String> addresses, ChannelFactory maker, boolean shuffled) {
         this.maker = maker;
-        this.byChance = byChance;
-        stay(System.nanoTime());
+        this.shuffled = shuffled;
+        scheduleRebalance(System.nanoTime());
         List<Endpoint> list = new ArrayList<>(addresses.size());
         for (String address : addresses) {
             list.add(new Endpoint(address, maker));
         }
         this.all = list;
         // Clients that have the same list must not all start with the same member.
-        this.preferred = byChance ? ThreadLocalRandom.current().nextInt(list.size()) : 0;
+        this.preferred = shuffled ? ThreadLocalRandom.current().nextInt(list.size()) : 0;
     }
 
     int size() {
@@ -54,7 +54,7 @@ final class Endpoints {
 
     /** Whether the application wants the members to be tried in the order of its list. */
     boolean isOrdered() {
-        return !byChance;
+        return !shuffled;
     }
 
     List<String> addresses() {
@@ -65,8 +65,8 @@ final class Endpoints {
         return addresses;
     }
 
-    private void stay(long now) {
-        stayUntilNanos = now + ThreadLocalRandom.current().nextLong(SHORTEST_STAY_NANOS, LONGEST_STAY_NANOS);
+    private void scheduleRebalance(long now) {
+        rebalanceAtNanos = now + ThreadLocalRandom.current().nextLong(SHORTEST_STAY_NANOS, LONGEST_STAY_NANOS);
     }
 
     /** Makes an endpoint the one that the client stays with. */
@@ -88,7 +88,7 @@ final class Endpoints {
         int start = preferred % list.size();
         long now = System.nanoTime();
         Endpoint present = list.get(start);
-        boolean moves = byChance && list.size() > 1 && now - stayUntilNanos >= 0;
+        boolean moves = shuffled && list.size() > 1 && now - rebalanceAtNanos >= 0;
         if (!moves && !present.avoided(now) && !asked.contains(present)) {
             return present;
         }
@@ -109,9 +109,9 @@ final class Endpoints {
         if (usable.isEmpty()) {
             return soonest != null ? soonest : present;
         }
-        int chosen = usable.get(byChance ? ThreadLocalRandom.current().nextInt(usable.size()) : 0);
+        int chosen = usable.get(shuffled ? ThreadLocalRandom.current().nextInt(usable.size()) : 0);
         preferred = chosen;
-        stay(now);
+        scheduleRebalance(now);
         return list.get(chosen);
     }
 

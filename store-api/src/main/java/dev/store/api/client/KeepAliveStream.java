@@ -11,14 +11,14 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 
-/** A bidirectional stream of lease keepalives. Used only within the synchronization context of {@link KeepAlives}. */
+/** A bidirectional stream of lease keepalives. Used only within the synchronization context of {@link LeaseRenewer}. */
 final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> {
-    private final KeepAlives keepAlives;
+    private final LeaseRenewer keepAlives;
     private final Endpoint endpoint;
     private final ManagedChannel channel;
     private final ClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call;
 
-    KeepAliveStream(KeepAlives keepAlives, Endpoint endpoint) {
+    KeepAliveStream(LeaseRenewer keepAlives, Endpoint endpoint) {
         this.keepAlives = keepAlives;
         this.endpoint = endpoint;
         this.channel = endpoint.channel();
@@ -49,13 +49,13 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
     @Override
     public void onMessage(LeaseKeepAliveResponse response) {
         call.request(1);
-        keepAlives.context().execute(() -> keepAlives.answered(this, response));
+        keepAlives.context().execute(() -> keepAlives.onResponse(this, response));
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
         StoreException cause =
-                Failures.of(status, trailers, call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), endpoint);
+                StatusTranslator.of(status, trailers, call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), endpoint);
         keepAlives.context().execute(() -> keepAlives.ended(this, cause));
     }
 }

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * applied exactly once; see {@link #exactlyOnce(boolean)}.
  */
 public final class KvClient {
-    private final Scope scope;
+    private final CallScope scope;
 
-    KvClient(Scope scope) {
+    KvClient(CallScope scope) {
         this.scope = scope;
     }
 
@@ -77,7 +77,7 @@ public final class KvClient {
 
     /** Reads one key as it was at a revision; 0 means the current one. */
     public CompletableFuture<GetAnswer> get(Bytes key, long revision) {
-        return new Call<GetRequest, GetResponse, GetAnswer>(scope, KVGrpc.getGetMethod(), Retry.READ) {
+        return new RetryingCall<GetRequest, GetResponse, GetAnswer>(scope, KVGrpc.getGetMethod(), RetryPolicy.READ) {
             @Override
             GetRequest request(@Nullable OperationId operation) {
                 return GetRequest.newBuilder()
@@ -89,7 +89,7 @@ public final class KvClient {
             }
 
             @Override
-            GetAnswer answer(GetResponse response) {
+            GetAnswer toResult(GetResponse response) {
                 return GetAnswer.of(response);
             }
         }.start();
@@ -107,7 +107,7 @@ public final class KvClient {
 
     /** Puts a key. */
     public CompletableFuture<PutAnswer> put(PutOp put) {
-        return new Call<PutRequest, PutResponse, PutAnswer>(scope, KVGrpc.getPutMethod(), Call.mutation(scope)) {
+        return new RetryingCall<PutRequest, PutResponse, PutAnswer>(scope, KVGrpc.getPutMethod(), RetryingCall.mutation(scope)) {
             @Override
             PutRequest request(@Nullable OperationId operation) {
                 PutRequest.Builder request =
@@ -123,7 +123,7 @@ public final class KvClient {
             }
 
             @Override
-            PutAnswer answer(PutResponse response) {
+            PutAnswer toResult(PutResponse response) {
                 return PutAnswer.of(Header.of(response.getHeader()), response.getResult());
             }
         }.start();
@@ -141,8 +141,8 @@ public final class KvClient {
 
     /** Deletes keys. */
     public CompletableFuture<DeleteAnswer> delete(DeleteOp delete) {
-        return new Call<DeleteRequest, DeleteResponse, DeleteAnswer>(
-                scope, KVGrpc.getDeleteMethod(), Call.mutation(scope)) {
+        return new RetryingCall<DeleteRequest, DeleteResponse, DeleteAnswer>(
+                scope, KVGrpc.getDeleteMethod(), RetryingCall.mutation(scope)) {
             @Override
             DeleteRequest request(@Nullable OperationId operation) {
                 DeleteRequest.Builder request = DeleteRequest.newBuilder()
@@ -159,7 +159,7 @@ public final class KvClient {
             }
 
             @Override
-            DeleteAnswer answer(DeleteResponse response) {
+            DeleteAnswer toResult(DeleteResponse response) {
                 return DeleteAnswer.of(Header.of(response.getHeader()), response.getResult());
             }
         }.start();
@@ -172,7 +172,7 @@ public final class KvClient {
 
     /** Reads one page of keys. */
     public CompletableFuture<RangeAnswer> range(RangeOp range) {
-        return new Call<RangeRequest, RangeResponse, RangeAnswer>(scope, KVGrpc.getRangeMethod(), Retry.READ) {
+        return new RetryingCall<RangeRequest, RangeResponse, RangeAnswer>(scope, KVGrpc.getRangeMethod(), RetryPolicy.READ) {
             @Override
             RangeRequest request(@Nullable OperationId operation) {
                 return RangeRequest.newBuilder()
@@ -183,7 +183,7 @@ public final class KvClient {
             }
 
             @Override
-            RangeAnswer answer(RangeResponse response) {
+            RangeAnswer toResult(RangeResponse response) {
                 return RangeAnswer.of(Header.of(response.getHeader()), response.getResult());
             }
         }.start();
@@ -206,13 +206,13 @@ public final class KvClient {
 
     /** Runs a transaction. A read-only transaction has the same consistency as the other reads of this view. */
     public CompletableFuture<TxnAnswer> txn(Transaction txn) {
-        Retry retry = txn.writes() ? Call.mutation(scope) : Retry.READ;
-        return new Call<TxnRequest, TxnResponse, TxnAnswer>(scope, KVGrpc.getTxnMethod(), retry) {
+        RetryPolicy retry = txn.writes() ? RetryingCall.mutation(scope) : RetryPolicy.READ;
+        return new RetryingCall<TxnRequest, TxnResponse, TxnAnswer>(scope, KVGrpc.getTxnMethod(), retry) {
             @Override
             TxnRequest request(@Nullable OperationId operation) {
                 TxnRequest.Builder request =
                         TxnRequest.newBuilder().setNamespace(scope.namespace()).setTxn(txn.toProto());
-                if (retry == Retry.READ) {
+                if (retry == RetryPolicy.READ) {
                     request.setRead(scope.read(0));
                 }
                 return operation == null
@@ -226,7 +226,7 @@ public final class KvClient {
             }
 
             @Override
-            TxnAnswer answer(TxnResponse response) {
+            TxnAnswer toResult(TxnResponse response) {
                 return TxnAnswer.of(Header.of(response.getHeader()), response.getResult());
             }
         }.start();
@@ -243,8 +243,8 @@ public final class KvClient {
      * @param waitPhysical whether to wait until the member has also removed them from the live data in its files
      */
     public CompletableFuture<CompactAnswer> compact(long revision, boolean waitPhysical) {
-        return new Call<CompactRequest, CompactResponse, CompactAnswer>(
-                scope, KVGrpc.getCompactMethod(), Call.mutation(scope)) {
+        return new RetryingCall<CompactRequest, CompactResponse, CompactAnswer>(
+                scope, KVGrpc.getCompactMethod(), RetryingCall.mutation(scope)) {
             @Override
             CompactRequest request(@Nullable OperationId operation) {
                 CompactRequest.Builder request = CompactRequest.newBuilder()
@@ -257,7 +257,7 @@ public final class KvClient {
             }
 
             @Override
-            CompactAnswer answer(CompactResponse response) {
+            CompactAnswer toResult(CompactResponse response) {
                 return new CompactAnswer(Header.of(response.getHeader()));
             }
         }.start();

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
  * A lease that this client keeps alive until it is revoked, released with {@link #letGo()}, or lost. The client renews
  * it every third of its time to live (TTL), and at least twice a minute, batched with its other leases. Thread-safe.
  */
-public sealed interface Lease extends AutoCloseable permits KeptLease {
+public sealed interface Lease extends AutoCloseable permits RenewedLease {
     /** The lease id, which you attach keys to. */
     long id();
 

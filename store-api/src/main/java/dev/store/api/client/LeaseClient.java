@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The lease API of one namespace. Keys that are attached to a lease are deleted when it expires or is revoked. */
 public final class LeaseClient {
-    private final Scope scope;
+    private final CallScope scope;
 
-    LeaseClient(Scope scope) {
+    LeaseClient(CallScope scope) {
         this.scope = scope;
     }
 
@@ -40,8 +40,8 @@ public final class LeaseClient {
 
     /** Grants a lease with this id, which must be positive and unused; 0 lets the cluster choose. */
     public CompletableFuture<LeaseGrant> grant(Duration ttl, long id) {
-        return new Call<LeaseGrantRequest, LeaseGrantResponse, LeaseGrant>(
-                scope, LeaseGrpc.getGrantMethod(), Call.mutation(scope)) {
+        return new RetryingCall<LeaseGrantRequest, LeaseGrantResponse, LeaseGrant>(
+                scope, LeaseGrpc.getGrantMethod(), RetryingCall.mutation(scope)) {
             @Override
             LeaseGrantRequest request(@Nullable OperationId operation) {
                 LeaseGrantRequest.Builder request = LeaseGrantRequest.newBuilder()
@@ -54,7 +54,7 @@ public final class LeaseClient {
             }
 
             @Override
-            LeaseGrant answer(LeaseGrantResponse response) {
+            LeaseGrant toResult(LeaseGrantResponse response) {
                 return new LeaseGrant(
                         Header.of(response.getHeader()), response.getLeaseId(), Duration.ofMillis(response.getTtlMs()));
             }
@@ -85,7 +85,7 @@ public final class LeaseClient {
                 // The grant was slow, so the remaining lifetime is unknown until the first renewal.
                 return keepAlive(grant.id());
             }
-            KeptLease lease = new KeptLease(scope, grant.id(), ttlNanos, sentNanos).granted();
+            RenewedLease lease = new RenewedLease(scope, grant.id(), ttlNanos, sentNanos).granted();
             scope.connection.keepAlives().add(lease);
             return lease.first();
         });
@@ -96,7 +96,7 @@ public final class LeaseClient {
      * LEASE_NOT_FOUND if there is no such lease. Cancelling the future stops the keepalives.
      */
     public CompletableFuture<Lease> keepAlive(long id) {
-        KeptLease lease = new KeptLease(scope, id);
+        RenewedLease lease = new RenewedLease(scope, id);
         scope.connection.keepAlives().add(lease);
         CompletableFuture<Lease> asked = lease.first().copy();
         var unused = asked.whenComplete((kept, failure) -> {
@@ -109,8 +109,8 @@ public final class LeaseClient {
 
     /** Revokes a lease and deletes its keys, all at one revision. */
     public CompletableFuture<LeaseRevocation> revoke(long id) {
-        return new Call<LeaseRevokeRequest, LeaseRevokeResponse, LeaseRevocation>(
-                scope, LeaseGrpc.getRevokeMethod(), Call.mutation(scope)) {
+        return new RetryingCall<LeaseRevokeRequest, LeaseRevokeResponse, LeaseRevocation>(
+                scope, LeaseGrpc.getRevokeMethod(), RetryingCall.mutation(scope)) {
             @Override
             LeaseRevokeRequest request(@Nullable OperationId operation) {
                 LeaseRevokeRequest.Builder request = LeaseRevokeRequest.newBuilder()
@@ -122,7 +122,7 @@ public final class LeaseClient {
             }
 
             @Override
-            LeaseRevocation answer(LeaseRevokeResponse response) {
+            LeaseRevocation toResult(LeaseRevokeResponse response) {
                 return new LeaseRevocation(Header.of(response.getHeader()), response.getDeleted());
             }
         }.start();
@@ -135,8 +135,8 @@ public final class LeaseClient {
 
     /** Returns the remaining time to live of a lease and, optionally, its attached keys. */
     public CompletableFuture<LeaseStatus> timeToLive(long id, boolean withKeys) {
-        return new Call<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse, LeaseStatus>(
-                scope, LeaseGrpc.getTimeToLiveMethod(), Retry.READ) {
+        return new RetryingCall<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse, LeaseStatus>(
+                scope, LeaseGrpc.getTimeToLiveMethod(), RetryPolicy.READ) {
             @Override
             LeaseTimeToLiveRequest request(@Nullable OperationId operation) {
                 return LeaseTimeToLiveRequest.newBuilder()
@@ -147,7 +147,7 @@ public final class LeaseClient {
             }
 
             @Override
-            LeaseStatus answer(LeaseTimeToLiveResponse response) {
+            LeaseStatus toResult(LeaseTimeToLiveResponse response) {
                 List<Bytes> keys = new ArrayList<>(response.getKeysCount());
                 for (int i = 0; i < response.getKeysCount(); i++) {
                     keys.add(Bytes.of(response.getKeys(i)));
@@ -175,7 +175,7 @@ public final class LeaseClient {
      * @param limit at most this many, 1 to 10,000; 0 means 10,000
      */
     public CompletableFuture<LeaseList> list(long after, int limit) {
-        return new Call<LeaseListRequest, LeaseListResponse, LeaseList>(scope, LeaseGrpc.getListMethod(), Retry.READ) {
+        return new RetryingCall<LeaseListRequest, LeaseListResponse, LeaseList>(scope, LeaseGrpc.getListMethod(), RetryPolicy.READ) {
             @Override
             LeaseListRequest request(@Nullable OperationId operation) {
                 return LeaseListRequest.newBuilder()
@@ -187,7 +187,7 @@ public final class LeaseClient {
             }
 
             @Override
-            LeaseList answer(LeaseListResponse response) {
+            LeaseList toResult(LeaseListResponse response) {
                 List<LeaseList.Item> leases = new ArrayList<>(response.getLeasesCount());
                 for (LeaseInfo lease : response.getLeasesList()) {
                     leases.add(new LeaseList.Item(

@@ -14,10 +14,10 @@ final class LoginExchange implements Supplier<CompletableFuture<LoginResponse>> 
     /**
      * Password hashing is deliberately slow, and takes seconds on a busy member. Each call still has its own timeout.
      */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final LoginRequest request;
-    private volatile @Nullable Scope scope;
+    private volatile @Nullable CallScope scope;
 
     LoginExchange(String user, String password) {
         this.request =
@@ -25,25 +25,25 @@ final class LoginExchange implements Supplier<CompletableFuture<LoginResponse>> 
     }
 
     /** Sets the client's connections. They are created after this object, because they use it to authenticate. */
-    void over(Scope connections) {
-        scope = connections.with(connections.settings.withTimeout(PATIENCE));
+    void bind(CallScope connections) {
+        scope = connections.with(connections.settings.withTimeout(TIMEOUT));
     }
 
     @Override
     public CompletableFuture<LoginResponse> get() {
-        Scope connections = scope;
+        CallScope connections = scope;
         if (connections == null) {
             throw new IllegalStateException("login: before the client was built");
         }
-        return new Call<LoginRequest, LoginResponse, LoginResponse>(
-                connections, AccessGrpc.getLoginMethod(), Retry.READ) {
+        return new RetryingCall<LoginRequest, LoginResponse, LoginResponse>(
+                connections, AccessGrpc.getLoginMethod(), RetryPolicy.READ) {
             @Override
             LoginRequest request(@Nullable OperationId operation) {
                 return request;
             }
 
             @Override
-            LoginResponse answer(LoginResponse response) {
+            LoginResponse toResult(LoginResponse response) {
                 return response;
             }
         }.start();

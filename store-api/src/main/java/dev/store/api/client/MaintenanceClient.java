@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The maintenance API: the status of a member, hashes for comparing members, and backups. */
 public final class MaintenanceClient {
-    private final Scope scope;
+    private final CallScope scope;
 
-    MaintenanceClient(Scope scope) {
+    MaintenanceClient(CallScope scope) {
         this.scope = scope;
     }
 
@@ -28,16 +28,16 @@ public final class MaintenanceClient {
 
     /** Returns the status and metrics of the member that this client is currently using. */
     public CompletableFuture<MemberStatus> status() {
-        return status(Retry.READ, null);
+        return status(RetryPolicy.READ, null);
     }
 
     /** Returns the status and metrics of the member at {@code host:port}, without retries or failover. */
     public CompletableFuture<MemberStatus> status(String endpoint) {
-        return status(Retry.NEVER, scope.connection.endpoints().at(checked(endpoint)));
+        return status(RetryPolicy.NEVER, scope.connection.endpoints().at(checked(endpoint)));
     }
 
-    private CompletableFuture<MemberStatus> status(Retry retry, @Nullable Endpoint endpoint) {
-        return new Call<StatusRequest, StatusResponse, MemberStatus>(
+    private CompletableFuture<MemberStatus> status(RetryPolicy retry, @Nullable Endpoint endpoint) {
+        return new RetryingCall<StatusRequest, StatusResponse, MemberStatus>(
                 scope, MaintenanceGrpc.getStatusMethod(), retry, endpoint) {
             @Override
             StatusRequest request(@Nullable OperationId operation) {
@@ -45,7 +45,7 @@ public final class MaintenanceClient {
             }
 
             @Override
-            MemberStatus answer(StatusResponse response) {
+            MemberStatus toResult(StatusResponse response) {
                 return MemberStatus.of(response);
             }
         }.start();
@@ -54,15 +54,15 @@ public final class MaintenanceClient {
     /** Hash of all entries of the member at {@code host:port}; revision 0 means its current one. */
     public CompletableFuture<HashAnswer> hash(String endpoint, long revision) {
         Endpoint member = scope.connection.endpoints().at(checked(endpoint));
-        return new Call<HashRequest, HashResponse, HashAnswer>(
-                scope, MaintenanceGrpc.getHashMethod(), Retry.NEVER, member) {
+        return new RetryingCall<HashRequest, HashResponse, HashAnswer>(
+                scope, MaintenanceGrpc.getHashMethod(), RetryPolicy.NEVER, member) {
             @Override
             HashRequest request(@Nullable OperationId operation) {
                 return HashRequest.newBuilder().setRevision(revision).build();
             }
 
             @Override
-            HashAnswer answer(HashResponse response) {
+            HashAnswer toResult(HashResponse response) {
                 return new HashAnswer(
                         Header.of(response.getHeader()),
                         response.getHash(),
@@ -129,6 +129,6 @@ public final class MaintenanceClient {
     }
 
     private static String checked(String endpoint) {
-        return Addresses.parse(endpoint).get(0);
+        return EndpointParser.parse(endpoint).get(0);
     }
 }

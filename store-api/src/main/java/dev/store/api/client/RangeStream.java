@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class RangeStream implements EntryStream {
     private static final Backoff BACKOFF = new Backoff(25_000_000L, 500_000_000L);
 
-    private final Scope scope;
+    private final CallScope scope;
     private final Range range;
 
     // All guarded by this; futures are completed without the lock.
@@ -42,7 +42,7 @@ final class RangeStream implements EntryStream {
     /** The error that closed the stream, if any. Every later call fails with it. */
     private @Nullable StoreException failure;
 
-    RangeStream(Scope scope, Range range) {
+    RangeStream(CallScope scope, Range range) {
         if (range.getSortBy() != SortTarget.SORT_TARGET_KEY
                 || range.getSortOrder() != SortOrder.SORT_ORDER_ASCENDING
                 || range.getCountOnly()
@@ -146,7 +146,7 @@ final class RangeStream implements EntryStream {
             }
         }
         if (answered != null) {
-            answered.answer(entries);
+            answered.response(entries);
         } else {
             from.call.request(1);
         }
@@ -167,7 +167,7 @@ final class RangeStream implements EntryStream {
                     ? new StoreException(
                             ErrorCode.INTERNAL,
                             "entries of a stream: " + from.count + " (expected: " + from.total + ")")
-                    : Failures.of(
+                    : StatusTranslator.of(
                             status,
                             trailers,
                             from.call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
@@ -200,7 +200,7 @@ final class RangeStream implements EntryStream {
             scope.connection.complete(
                     () -> {
                         if (error == null) {
-                            waiting.answer(entries == null ? List.of() : entries);
+                            waiting.response(entries == null ? List.of() : entries);
                         } else {
                             waiting.fail(error);
                         }
@@ -258,7 +258,7 @@ final class RangeStream implements EntryStream {
         private Timer.@Nullable Task timeout;
         private @Nullable StoreException last;
 
-        private void answer(List<Entry> entries) {
+        private void response(List<Entry> entries) {
             cancelTimeout();
             complete(entries);
         }

@@ -70,7 +70,7 @@ final class SnapshotDownload {
             throw new UncheckedIOException(e);
         } catch (StatusRuntimeException e) {
             // It does not matter whether the request was sent, because it changes nothing.
-            throw Failures.of(
+            throw StatusTranslator.of(
                     e.getStatus(), e.getTrailers() == null ? new Metadata() : e.getTrailers(), this, endpoint);
         }
     }
@@ -83,7 +83,7 @@ final class SnapshotDownload {
                 SnapshotRequest.newBuilder().setOnlyCurrent(!mayBeBehind).build());
         MessageDigest digest = sha256();
         @Nullable SnapshotHead head = null;
-        ByteString vouched = ByteString.EMPTY;
+        ByteString expectedSha256 = ByteString.EMPTY;
         long bytes = 0;
         while (chunks.hasNext()) {
             SnapshotChunk chunk = chunks.next();
@@ -98,15 +98,15 @@ final class SnapshotDownload {
             }
             progress.accept(bytes);
             if (!chunk.getSha256().isEmpty()) {
-                vouched = chunk.getSha256();
+                expectedSha256 = chunk.getSha256();
             }
         }
         ByteString computed = ByteString.copyFrom(digest.digest());
-        if (head == null || !computed.equals(vouched)) {
+        if (head == null || !computed.equals(expectedSha256)) {
             throw new StoreException(
                     ErrorCode.CONNECTION_LOST,
                     endpoint.address() + ": snapshot of " + bytes + " bytes with SHA-256 " + hex(computed)
-                            + " (expected: " + (vouched.isEmpty() ? "a checksum from the member" : hex(vouched)) + ")");
+                            + " (expected: " + (expectedSha256.isEmpty() ? "a checksum from the member" : hex(expectedSha256)) + ")");
         }
         return new SnapshotReceipt(
                 Header.of(head.getHeader()),

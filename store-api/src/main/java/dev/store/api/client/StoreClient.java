@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  * {@code thenApply} callback; use {@code thenApplyAsync} instead.
  */
 public final class StoreClient implements AutoCloseable {
-    private final Scope scope;
+    private final CallScope scope;
     private @Nullable LockClient locks;
 
-    StoreClient(Scope scope) {
+    StoreClient(CallScope scope) {
         this.scope = scope;
     }
 

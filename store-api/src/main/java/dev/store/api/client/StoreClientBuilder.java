@@ -17,8 +17,8 @@ public final class StoreClientBuilder {
     private static final long DEFAULT_PING_SECONDS = 20;
 
     private List<String> endpoints = List.of();
-    private Settings settings = Settings.DEFAULT;
-    private final Security security = new Security();
+    private CallSettings settings = CallSettings.DEFAULT;
+    private final SecuritySettings security = new SecuritySettings();
     private @Nullable Executor callbacks;
     private boolean shuffled = true;
     private boolean failFast;
@@ -31,7 +31,7 @@ public final class StoreClientBuilder {
 
     /** Sets 1 to 100 comma-separated {@code host:port} endpoints of some or all members. The default port is 7400. */
     public StoreClientBuilder endpoints(String list) {
-        endpoints = Addresses.parse(list);
+        endpoints = EndpointParser.parse(list);
         return this;
     }
 
@@ -142,7 +142,7 @@ public final class StoreClientBuilder {
      * Enables TLS, and trusts the CA certificates in a PEM file. Like all files here, it is reloaded when it changes.
      */
     public StoreClientBuilder authorities(Path file) {
-        security.authorities(Objects.requireNonNull(file, "file"));
+        security.caFile(Objects.requireNonNull(file, "file"));
         return this;
     }
 
@@ -203,10 +203,10 @@ public final class StoreClientBuilder {
      */
     public StoreClient build() {
         if (endpoints.isEmpty()) {
-            throw new IllegalArgumentException("endpoints: none (expected: 1 to " + Addresses.MOST + ")");
+            throw new IllegalArgumentException("endpoints: none (expected: 1 to " + EndpointParser.MAX_ENDPOINTS + ")");
         }
         Endpoints members = new Endpoints(endpoints, security.channels(DEFAULT_PING_SECONDS), shuffled);
         return new StoreClient(
-                security.connected(new Scope(new Connection(members, failFast, callbacks, trace, caller), settings)));
+                security.connected(new CallScope(new ClientContext(members, failFast, callbacks, trace, caller), settings)));
     }
 }

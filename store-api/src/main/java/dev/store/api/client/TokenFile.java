@@ -11,14 +11,14 @@ import java.util.function.LongSupplier;
  * A token source that reloads a file, so that the token can be rotated. If the file is unreadable, the last token is
  * used.
  */
-final class TokenFile implements Proof {
+final class TokenFile implements TokenSource {
     /** The minimum interval between reads of the file, so that not every call accesses the disk. */
     private static final long PAUSE_NANOS = 1_000_000_000L;
 
     private final Path file;
     private final LongSupplier nanoClock;
     private volatile String token;
-    private volatile long lookedNanos;
+    private volatile long lastReadNanos;
 
     /**
      * Reads the file for the first time.
@@ -28,20 +28,20 @@ final class TokenFile implements Proof {
     TokenFile(Path file, LongSupplier nanoClock) {
         this.file = file;
         this.nanoClock = nanoClock;
-        this.lookedNanos = nanoClock.getAsLong();
+        this.lastReadNanos = nanoClock.getAsLong();
         this.token = read();
     }
 
     @Override
-    public void give(Taker taker) {
-        if (nanoClock.getAsLong() - lookedNanos >= PAUSE_NANOS) {
-            look();
+    public void fetch(Callback taker) {
+        if (nanoClock.getAsLong() - lastReadNanos >= PAUSE_NANOS) {
+            reload();
         }
         taker.token(token);
     }
 
-    private synchronized void look() {
-        lookedNanos = nanoClock.getAsLong();
+    private synchronized void reload() {
+        lastReadNanos = nanoClock.getAsLong();
         if (InputFiles.isPipe(file)) {
             return; // It can be read only once.
         }
@@ -54,8 +54,8 @@ final class TokenFile implements Proof {
     }
 
     @Override
-    public boolean replaces(String refused) {
-        look();
+    public boolean canReplace(String refused) {
+        reload();
         return !token.equals(refused);
     }
 

@@ -21,13 +21,13 @@ final class TraceContext {
         try {
             Map<String, String> given = headers.get();
             String parent = given.get("traceparent");
-            if (!isSound(parent)) {
+            if (!isValid(parent)) {
                 return null;
             }
             Metadata sent = new Metadata();
             sent.put(Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER), parent);
             String state = given.get("tracestate");
-            if (isSound(state)) {
+            if (isValid(state)) {
                 sent.put(Metadata.Key.of("tracestate", Metadata.ASCII_STRING_MARSHALLER), state);
             }
             return sent;
@@ -36,7 +36,7 @@ final class TraceContext {
         }
     }
 
-    private static boolean isSound(@Nullable String value) {
+    private static boolean isValid(@Nullable String value) {
         return value != null
                 && !value.isEmpty()
                 && value.length() <= MOST_CHARACTERS

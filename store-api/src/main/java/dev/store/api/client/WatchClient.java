@@ -2,9 +2,9 @@ package dev.store.api.client;
 
 /** The watch API of one namespace: {@code store.watch().prefix("config/").snapshot().start(listener)}. */
 public final class WatchClient {
-    private final Scope scope;
+    private final CallScope scope;
 
-    WatchClient(Scope scope) {
+    WatchClient(CallScope scope) {
         this.scope = scope;
     }
 

@@ -15,13 +15,13 @@ public final class WatchPlan {
      */
     private static final Duration DEFAULT_PROGRESS = Duration.ofMinutes(1);
 
-    private final Scope scope;
+    private final CallScope scope;
     private final WatchCreate create;
     private final boolean resnapshot;
     private final boolean fragments;
     private final @Nullable Executor executor;
 
-    WatchPlan(Scope scope, Keys keys) {
+    WatchPlan(CallScope scope, Keys keys) {
         this(
                 scope,
                 WatchCreate.newBuilder()
@@ -37,7 +37,7 @@ public final class WatchPlan {
     }
 
     private WatchPlan(
-            Scope scope, WatchCreate create, boolean resnapshot, boolean fragments, @Nullable Executor executor) {
+            CallScope scope, WatchCreate create, boolean resnapshot, boolean fragments, @Nullable Executor executor) {
         this.scope = scope;
         this.create = create;
         this.resnapshot = resnapshot;
@@ -119,7 +119,7 @@ public final class WatchPlan {
     /** Starts the watch. It resumes after failures, until it is closed or gets a permanent error. */
     public Watch start(WatchListener listener) {
         WatchStreams streams = scope.connection.watches();
-        Watching watching = new Watching(this, Objects.requireNonNull(listener, "listener"), streams);
+        ResumableWatch watching = new ResumableWatch(this, Objects.requireNonNull(listener, "listener"), streams);
         streams.add(watching);
         return watching;
     }
@@ -136,7 +136,7 @@ public final class WatchPlan {
         return fragments;
     }
 
-    Session session() {
+    RevisionTracker session() {
         return scope.session;
     }
 

@@ -30,7 +30,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     private final Endpoint endpoint;
     private final ManagedChannel channel;
     private final boolean dedicated;
-    private final Map<Long, Watching> watches = new HashMap<>();
+    private final Map<Long, ResumableWatch> watches = new HashMap<>();
     private final ClientCall<WatchRequest, WatchResponse> call;
     private int held;
     private boolean checking;
@@ -61,7 +61,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         return closed;
     }
 
-    List<Watching> watches() {
+    List<ResumableWatch> watches() {
         return List.copyOf(watches.values());
     }
 
@@ -69,7 +69,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         return watches.size();
     }
 
-    void create(Watching watching, WatchRequest request) {
+    void create(ResumableWatch watching, WatchRequest request) {
         watches.put(request.getCreate().getWatchId(), watching);
         send(request);
     }
@@ -82,7 +82,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         }
     }
 
-    void forget(long watchId) {
+    void remove(long watchId) {
         watches.remove(watchId);
     }
 
@@ -99,7 +99,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     }
 
     /** Returns the credit of a response that was delivered or dropped. */
-    void giveBack() {
+    void returnCredit() {
         held--;
         if (!closed) {
             call.request(1);
@@ -117,9 +117,9 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     }
 
     /** The watch with the most undelivered responses. */
-    private @Nullable Watching slowest() {
-        @Nullable Watching slowest = null;
-        for (Watching watching : watches.values()) {
+    private @Nullable ResumableWatch slowest() {
+        @Nullable ResumableWatch slowest = null;
+        for (ResumableWatch watching : watches.values()) {
             if (slowest == null || watching.waiting() > slowest.waiting()) {
                 slowest = watching;
             }
@@ -142,15 +142,15 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         if (!closed) {
             streams.alive(this);
         }
-        Watching watching = closed ? null : watches.get(response.getWatchId());
+        ResumableWatch watching = closed ? null : watches.get(response.getWatchId());
         if (watching == null) {
-            giveBack(); // The watch has left this stream.
+            returnCredit(); // The watch has left this stream.
         } else {
             watching.received(response, this);
         }
         // A watch may block a dedicated stream indefinitely.
         if (full() && !dedicated && !checking && !closed && watches.size() > 1) {
-            Watching slowest = slowest();
+            ResumableWatch slowest = slowest();
             if (slowest != null) {
                 checking = true;
                 streams.full(this, slowest);
@@ -164,9 +164,9 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         streams.context().execute(() -> {
             boolean expected = closed;
             closed = true;
-            List<Watching> left = new ArrayList<>(watches.values());
+            List<ResumableWatch> left = new ArrayList<>(watches.values());
             watches.clear();
-            streams.ended(this, expected, left, Failures.of(status, trailers, remote, endpoint));
+            streams.ended(this, expected, left, StatusTranslator.of(status, trailers, remote, endpoint));
         });
     }
 }

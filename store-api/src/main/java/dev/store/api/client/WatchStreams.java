@@ -23,17 +23,17 @@ final class WatchStreams {
 
     private static final Backoff BACKOFF = new Backoff(50_000_000L, 2_000_000_000L);
     /** How long a slow listener may block the other watches of its stream. */
-    private static final long PATIENCE_NANOS = 500_000_000L;
+    private static final long SLOW_LISTENER_GRACE_NANOS = 500_000_000L;
 
     /** The interval at which watches check whether the client has moved to another member. */
-    private static final Backoff LOOKS = new Backoff(1_200_000_000_000L, 1_200_000_000_000L);
+    private static final Backoff REBALANCE_INTERVAL = new Backoff(1_200_000_000_000L, 1_200_000_000_000L);
 
     /** How long a watch that used to work retries after UNAUTHENTICATED, because a token rotation may be late. */
     private static final long NEW_TOKEN_NANOS = 60_000_000_000L;
 
-    private final Connection connection;
+    private final ClientContext connection;
     private final SynchronizationContext context;
-    private final Set<Watching> watches = new LinkedHashSet<>();
+    private final Set<ResumableWatch> watches = new LinkedHashSet<>();
     private final List<WatchStream> shared = new ArrayList<>();
     private @Nullable Endpoint failed;
     private long nextWatchId = 1;
@@ -41,10 +41,10 @@ final class WatchStreams {
     private int unreachable;
     private boolean served;
     private long refusedNanos;
-    private boolean looks;
+    private boolean rebalanceScheduled;
     private boolean closed;
 
-    WatchStreams(Connection connection) {
+    WatchStreams(ClientContext connection) {
         this.connection = connection;
         this.context = new SynchronizationContext((thread, failure) -> broken(failure));
     }
@@ -57,11 +57,11 @@ final class WatchStreams {
         return chosen != null ? chosen : connection.workers();
     }
 
-    void giveBack(WatchStream stream) {
-        context.execute(stream::giveBack);
+    void returnCredit(WatchStream stream) {
+        context.execute(stream::returnCredit);
     }
 
-    void add(Watching watching) {
+    void add(ResumableWatch watching) {
         context.execute(() -> {
             watches.add(watching);
             if (closed) {
@@ -73,13 +73,13 @@ final class WatchStreams {
     }
 
     /** Puts a watch on a stream. */
-    void attach(Watching watching) {
+    void attach(ResumableWatch watching) {
         if (watching.ended() || closed) {
             return;
         }
         if (watching.waiting() > 2 * WatchStream.WINDOW) {
             // Each new stream delivers a window of responses, which must not pile up behind a blocked listener.
-            connection.timer().after(PATIENCE_NANOS, () -> context.execute(() -> attach(watching)));
+            connection.timer().after(SLOW_LISTENER_GRACE_NANOS, () -> context.execute(() -> attach(watching)));
             return;
         }
         watching.attach(watching.slow() ? open(true) : sharedStream(), nextWatchId++);
@@ -97,24 +97,24 @@ final class WatchStreams {
     }
 
     private WatchStream open(boolean dedicated) {
-        if (!looks) {
-            looks = true;
-            lookLater();
+        if (!rebalanceScheduled) {
+            rebalanceScheduled = true;
+            scheduleRebalance();
         }
         WatchStream stream = new WatchStream(this, connection.endpoints().pick(failed), dedicated);
         stream.open();
         return stream;
     }
 
-    private void lookLater() {
+    private void scheduleRebalance() {
         connection
                 .timer()
                 .after(
-                        LOOKS.pauseNanos(0),
+                        REBALANCE_INTERVAL.pauseNanos(0),
                         () -> context.execute(() -> {
                             if (!closed) {
-                                follow();
-                                lookLater();
+                                rebalance();
+                                scheduleRebalance();
                             }
                         }));
     }
@@ -123,12 +123,12 @@ final class WatchStreams {
      * Moves watches to the member that the client currently uses. Streams never close on their own, so after a rolling
      * restart the last member would otherwise never get any watches.
      */
-    void follow() {
+    void rebalance() {
         Endpoint present = connection.endpoints().pick(null);
         for (WatchStream stream : List.copyOf(shared)) {
             if (stream.endpoint() != present && !stream.closed()) {
                 shared.remove(stream);
-                stream.watches().forEach(Watching::moveOn);
+                stream.watches().forEach(ResumableWatch::moveToOtherStream);
                 closeIfEmpty(stream);
             }
         }
@@ -146,7 +146,7 @@ final class WatchStreams {
     }
 
     /** Handles a closed stream. Its watches resume on another one unless the error is permanent. */
-    void ended(WatchStream stream, boolean expected, List<Watching> left, StoreException cause) {
+    void ended(WatchStream stream, boolean expected, List<ResumableWatch> left, StoreException cause) {
         shared.remove(stream);
         if (expected || left.isEmpty()) {
             return;
@@ -157,7 +157,7 @@ final class WatchStreams {
             refusedNanos = System.nanoTime();
         }
         unreachable = cause.code() == ErrorCode.UNREACHABLE ? unreachable + 1 : 0;
-        boolean hopeless =
+        boolean permanent =
                 switch (cause.code()) {
                     case UNIMPLEMENTED, INVALID_ARGUMENT, TOO_LARGE, RESULT_TOO_LARGE, PERMISSION_DENIED -> true;
                     case UNAUTHENTICATED -> !served || System.nanoTime() - refusedNanos > NEW_TOKEN_NANOS;
@@ -166,13 +166,13 @@ final class WatchStreams {
                                 && unreachable >= connection.endpoints().size();
                     default -> false;
                 };
-        for (Watching watching : left) {
+        for (ResumableWatch watching : left) {
             watching.detached(cause);
-            if (hopeless || closed) {
+            if (permanent || closed) {
                 watching.end(closed ? closedError() : cause, false);
             }
         }
-        if (!hopeless && !closed) {
+        if (!permanent && !closed) {
             attachLater(left);
         }
     }
@@ -180,7 +180,7 @@ final class WatchStreams {
     /**
      * Resumes watches: immediately if there is a member that has not been tried yet, otherwise after a backoff delay.
      */
-    void attachLater(List<Watching> left) {
+    void attachLater(List<ResumableWatch> left) {
         if (failures < connection.endpoints().size()
                 && failed != null
                 && connection.endpoints().size() > 1) {
@@ -194,24 +194,24 @@ final class WatchStreams {
      * Handles a stream whose window is used up, mostly by {@code slowest}. If that watch makes little progress within
      * the grace period, it gets a dedicated stream.
      */
-    void full(WatchStream stream, Watching slowest) {
+    void full(WatchStream stream, ResumableWatch slowest) {
         long before = slowest.delivered();
         connection
                 .timer()
                 .after(
-                        PATIENCE_NANOS,
+                        SLOW_LISTENER_GRACE_NANOS,
                         () -> context.execute(() -> {
                             stream.checked();
                             if (stream.full()
                                     && slowest.on(stream)
                                     && slowest.delivered() - before < WatchStream.WINDOW) {
-                                slowest.moveAway();
+                                slowest.moveToDedicatedStream();
                             }
                         }));
     }
 
     /** Moves a watch that this stream's member cannot serve right now to another member. New watches go there too. */
-    void leave(Watching watching, WatchStream stream, StoreException cause) {
+    void leave(ResumableWatch watching, WatchStream stream, StoreException cause) {
         shared.remove(stream);
         stream.endpoint().failed(cause.code(), stream.channel());
         failed = stream.endpoint();
@@ -221,7 +221,7 @@ final class WatchStreams {
     }
 
     /** Removes a closed watch, and closes its stream if no watches are left. */
-    void remove(Watching watching, @Nullable WatchStream stream) {
+    void remove(ResumableWatch watching, @Nullable WatchStream stream) {
         watches.remove(watching);
         if (stream != null) {
             closeIfEmpty(stream);
@@ -241,7 +241,7 @@ final class WatchStreams {
     }
 
     private void endAll(StoreException cause) {
-        for (Watching watching : new ArrayList<>(watches)) {
+        for (ResumableWatch watching : new ArrayList<>(watches)) {
             watching.end(cause, false);
         }
     }

@@ -23,7 +23,7 @@ class BackoffTest {
     }
 
     @Test
-    void fewerThanNoFailuresCountAsNone() {
+    void aNegativeFailureCountCountsAsZero() {
         assertThat(backoff.pauseNanos(-3)).isBetween(25_000_000L, 50_000_000L);
     }
 }

@@ -23,7 +23,7 @@ class BytesTest {
     }
 
     @Test
-    void theBytesGivenMayChangeAfterwards() {
+    void theSourceArrayIsCopied() {
         byte[] given = {1};
         Bytes bytes = Bytes.of(given);
         given[0] = 2;

@@ -58,7 +58,7 @@ class CompletionTest {
     }
 
     @Test
-    void aCallThatWaitsForAnotherOnTheOnlyThreadEndsWithTheTimeout() throws Exception {
+    void aCallBlockedOnASingleThreadExecutorCompletesAfterTheTimeout() throws Exception {
         ExecutorService single = Executors.newSingleThreadExecutor();
         try (StoreClient client = builder()
                 .callbackExecutor(single)
@@ -76,7 +76,7 @@ class CompletionTest {
     }
 
     @Test
-    void whoCancelsStaysWithTheMember() throws InterruptedException {
+    void cancellingACallDoesNotCauseFailover() throws InterruptedException {
         try (StoreClient client = builder().build()) {
             client.kv().get("a").join();
             one.next(FakeMember.Fault.HANG, ErrorCode.INTERNAL);
@@ -91,7 +91,7 @@ class CompletionTest {
     }
 
     @Test
-    void callsUnderWayWhenTheClientIsClosedAreCanceled() throws InterruptedException {
+    void closingTheClientCancelsCallsInFlight() throws InterruptedException {
         StoreClient client = builder().build();
         one.next(FakeMember.Fault.HANG, ErrorCode.INTERNAL);
         CompletableFuture<GetAnswer> get = client.kv().get("a");

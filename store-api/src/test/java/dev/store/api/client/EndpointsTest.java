@@ -15,7 +15,7 @@ class EndpointsTest {
     private static final List<String> ADDRESSES = List.of("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3");
 
     private static Endpoints endpoints(boolean byChance) {
-        return new Endpoints(ADDRESSES, new ChannelMaker(InsecureChannelCredentials.create(), 10), byChance);
+        return new Endpoints(ADDRESSES, new ChannelFactory(InsecureChannelCredentials.create(), 10), byChance);
     }
 
     @Test
@@ -36,7 +36,7 @@ class EndpointsTest {
     }
 
     @Test
-    void memberThatIsFullIsLeftForAnother() {
+    void anOverloadedMemberCausesFailover() {
         Endpoints endpoints = endpoints(false);
         Endpoint full = endpoints.pick(null);
         full.failed(ErrorCode.OVERLOADED, full.channel());
@@ -46,7 +46,7 @@ class EndpointsTest {
     }
 
     @Test
-    void allAreAskedInTurnBeforeOneIsAskedAgain() {
+    void everyMemberIsTriedBeforeAnyIsRetried() {
         Endpoints endpoints = endpoints(true);
         List<Endpoint> asked = new ArrayList<>();
         for (int i = 0; i < 3; i++) {

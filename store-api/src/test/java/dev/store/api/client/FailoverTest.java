@@ -61,11 +61,11 @@ class FailoverTest {
     void putsAndGetsThroughARealSocket() {
         long revision = client.kv().put("a", "1").join().revision();
 
-        GetAnswer answer = client.kv().get("a").join();
+        GetAnswer response = client.kv().get("a").join();
 
-        assertThat(answer.utf8()).contains("1");
-        assertThat(answer.revision()).isEqualTo(revision);
-        assertThat(answer.header().memberId()).isEqualTo(1);
+        assertThat(response.utf8()).contains("1");
+        assertThat(response.revision()).isEqualTo(revision);
+        assertThat(response.header().memberId()).isEqualTo(1);
         assertThat(client.lastRevision()).isEqualTo(revision);
     }
 
@@ -88,7 +88,7 @@ class FailoverTest {
     }
 
     @Test
-    void callsGoOnWhileNobodyLeadsUntilSomebodyDoes() {
+    void callsAreRetriedUntilALeaderIsElected() {
         for (FakeMember member : List.of(one, two, three)) {
             member.next(FakeMember.Fault.REFUSE, ErrorCode.NO_LEADER);
             member.next(FakeMember.Fault.REFUSE, ErrorCode.NO_LEADER);
@@ -111,13 +111,13 @@ class FailoverTest {
     }
 
     @Test
-    void aHangingMemberCostsAPartOfTheTimeAndThenTheNextAnswers() {
+    void aHangingMemberUsesOnlyPartOfTheTimeout() {
         one.always(FakeMember.Fault.HANG, ErrorCode.INTERNAL);
 
-        PutAnswer answer =
+        PutAnswer response =
                 client.timeout(Duration.ofSeconds(10)).kv().put("a", "1").join();
 
-        assertThat(answer.header().memberId()).isEqualTo(2);
+        assertThat(response.header().memberId()).isEqualTo(2);
         assertThat(store.applied()).isEqualTo(1);
     }
 
@@ -140,7 +140,7 @@ class FailoverTest {
     }
 
     @Test
-    void aCallWhoseTimeIsOverSaysSoInPlainWords() {
+    void aTimeoutHasAReadableMessage() {
         one.always(FakeMember.Fault.HANG, ErrorCode.INTERNAL);
         try (StoreClient single = StoreClient.connect(one.endpoint()).timeout(Duration.ofSeconds(2))) {
             StoreException error = failure(single.kv().get("a"));
@@ -153,12 +153,12 @@ class FailoverTest {
     @Test
     void theFirstConnectionOfAProcessMayTakeTwiceTheTime() throws IOException {
         Duration timeout = Duration.ofMillis(300);
-        ChannelMaker cold = new ChannelMaker(InsecureChannelCredentials.create(), 10, new ColdStart());
+        ChannelFactory cold = new ChannelFactory(InsecureChannelCredentials.create(), 10, new ColdStart());
         // The kernel accepts connections to this socket, but nothing responds.
         try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             Endpoints endpoints = new Endpoints(List.of("127.0.0.1:" + silent.getLocalPort()), cold, false);
             try (StoreClient first = new StoreClient(
-                    new Scope(new Connection(endpoints, false, null), Settings.DEFAULT.withTimeout(timeout)))) {
+                    new CallScope(new ClientContext(endpoints, false, null), CallSettings.DEFAULT.withTimeout(timeout)))) {
                 long start = System.nanoTime();
                 StoreException error = failure(first.kv().get("a"));
 
@@ -173,7 +173,7 @@ class FailoverTest {
     }
 
     @Test
-    void aCallWhoseTimeIsOverTellsWhatTheMembersSaidBefore() {
+    void aTimeoutIncludesTheEarlierError() {
         for (FakeMember member : List.of(one, two, three)) {
             member.next(FakeMember.Fault.REFUSE, ErrorCode.NO_LEADER);
             member.always(FakeMember.Fault.HANG, ErrorCode.INTERNAL);
@@ -187,7 +187,7 @@ class FailoverTest {
     }
 
     @Test
-    void whenNobodyAnswersAPutsOutcomeIsUnknown() {
+    void aPutWithoutAResponseHasAnUnknownOutcome() {
         for (FakeMember member : List.of(one, two, three)) {
             member.always(FakeMember.Fault.HANG, ErrorCode.INTERNAL);
         }
@@ -214,15 +214,15 @@ class FailoverTest {
     }
 
     @Test
-    void serializableReadsNeverGoBackBehindWhatWasSeen() {
+    void serializableReadsAreMonotonic() {
         long revision = client.kv().put("a", "1").join().revision();
         one.always(FakeMember.Fault.REFUSE, ErrorCode.NOT_READY);
         two.reached(revision - 1);
 
-        GetAnswer answer = client.kv().serializable().get("a").join();
+        GetAnswer response = client.kv().serializable().get("a").join();
 
-        assertThat(answer.header().memberId()).isEqualTo(3);
-        assertThat(answer.utf8()).contains("1");
+        assertThat(response.header().memberId()).isEqualTo(3);
+        assertThat(response.utf8()).contains("1");
     }
 
     @Test
@@ -237,7 +237,7 @@ class FailoverTest {
     }
 
     @Test
-    void whatWasSeenOfOneNamespaceIsNoFloorForAnother() {
+    void eachNamespaceHasASeparateMinimumRevision() {
         client.kv().put("a", "1").join();
 
         client.namespace("payments").kv().serializable().get("a").join();
@@ -259,7 +259,7 @@ class FailoverTest {
     }
 
     @Test
-    void aCanceledCallGivesItsNumberBack() throws InterruptedException {
+    void aCanceledCallReleasesItsSequenceNumber() throws InterruptedException {
         one.always(FakeMember.Fault.HANG, ErrorCode.INTERNAL);
         CompletableFuture<PutAnswer> put = client.kv().put("a", "1");
         one.awaitRequests(1);

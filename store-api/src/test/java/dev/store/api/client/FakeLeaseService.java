@@ -193,12 +193,12 @@ final class FakeLeaseService extends LeaseGrpc.LeaseImplBase {
                         .setDenied(denied.contains(id))
                         .setTtlMs(denied.contains(id) ? 0 : state.renew(id)));
             }
-            answer(out, response.build());
+            respond(out, response.build());
         }
         notifyAll();
     }
 
-    private void answer(StreamObserver<LeaseKeepAliveResponse> out, LeaseKeepAliveResponse response) {
+    private void respond(StreamObserver<LeaseKeepAliveResponse> out, LeaseKeepAliveResponse response) {
         if (lateness.isZero()) {
             out.onNext(response);
             return;

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 /** The state that several {@link FakeMember}s share: keys, a revision, and the responses kept for deduplication. */
 final class FakeStore {
     private final Map<String, KeyValue> keys = new TreeMap<>();
-    private final Map<String, PutResponse> answers = new HashMap<>();
+    private final Map<String, PutResponse> responses = new HashMap<>();
     private final Map<Long, Long> acknowledged = new HashMap<>();
     private long revision = 1;
     private int applied;
@@ -32,7 +32,7 @@ final class FakeStore {
         if (request.hasOperation()) {
             OperationId id = request.getOperation();
             operation = Long.toHexString(id.getClientId()) + "/" + id.getSequence();
-            PutResponse before = answers.get(operation);
+            PutResponse before = responses.get(operation);
             if (before != null) {
                 return before;
             }
@@ -55,7 +55,7 @@ final class FakeStore {
         PutResponse response =
                 PutResponse.newBuilder().setHeader(header(memberId)).build();
         if (operation != null) {
-            answers.put(operation, response);
+            responses.put(operation, response);
         }
         return response;
     }

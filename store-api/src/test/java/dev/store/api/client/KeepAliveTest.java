@@ -71,7 +71,7 @@ class KeepAliveTest {
     }
 
     @Test
-    void eachNamespaceHasMessagesOfItsOwn() throws Exception {
+    void eachNamespaceHasSeparateMessages() throws Exception {
         client.leases().open(Duration.ofSeconds(3)).join();
         client.namespace("payments").leases().open(Duration.ofSeconds(3)).join();
 
@@ -109,7 +109,7 @@ class KeepAliveTest {
     }
 
     @Test
-    void aBrokenStreamIsReplacedBeforeALeaseCanEnd() throws Exception {
+    void aBrokenStreamIsReplacedBeforeALeaseCanExpire() throws Exception {
         Lease lease = client.leases().open(Duration.ofSeconds(6)).join();
         first.await(() -> first.messages().size() == 1);
 
@@ -121,7 +121,7 @@ class KeepAliveTest {
     }
 
     @Test
-    void aMemberThatDoesNotAnswerIsLeftInTime() throws Exception {
+    void anUnresponsiveMemberIsReplacedInTime() throws Exception {
         first.silent(true);
 
         Lease lease = client.leases().open(Duration.ofSeconds(6)).join();
@@ -155,7 +155,7 @@ class KeepAliveTest {
     }
 
     @Test
-    void anAnswerThatComesLateCountsAllTheSame() throws Exception {
+    void aLateResponseStillRenewsTheLease() throws Exception {
         first.late(Duration.ofMillis(1_500));
         second.silent(true);
 
@@ -167,7 +167,7 @@ class KeepAliveTest {
     }
 
     @Test
-    void theFirstMemberThatWasAskedIsListenedToHoweverManyAreAskedAfterIt() throws Exception {
+    void hedgingKeepsTheStreamToTheFirstMemberOpen() throws Exception {
         first.late(Duration.ofMillis(4_500));
         second.silent(true);
         FakeMember three = FakeMember.start(new FakeStore(), 3, new FakeLeaseService(state).silent(true));
@@ -188,7 +188,7 @@ class KeepAliveTest {
     }
 
     @Test
-    void aLeaseThatTheClusterEndedIsLost() throws Exception {
+    void aLeaseThatTheClusterRemovedIsLost() throws Exception {
         Lease lease = client.leases().open(Duration.ofSeconds(1)).join();
         state.remove(lease.id());
 
@@ -199,7 +199,7 @@ class KeepAliveTest {
     }
 
     @Test
-    void aLeaseThatNobodyAcknowledgesIsLostWhenItsTimeIsOver() throws Exception {
+    void anUnacknowledgedLeaseIsLostAfterItsTtl() throws Exception {
         first.silent(true);
         second.silent(true);
         Lease lease = client.leases().open(Duration.ofSeconds(3)).join();
@@ -229,7 +229,7 @@ class KeepAliveTest {
     }
 
     @Test
-    void closingALeaseRevokesItAndTheLastOneEndsTheStream() throws Exception {
+    void closingALeaseRevokesItAndTheLastOneClosesTheStream() throws Exception {
         Lease lease = client.leases().open(Duration.ofSeconds(3)).join();
         first.await(() -> first.messages().size() >= 1);
 
@@ -252,7 +252,7 @@ class KeepAliveTest {
     }
 
     @Test
-    void leaseIsNotKeptForThoseWhoDoNotWaitForIt() throws Exception {
+    void anAbandonedLeaseIsNotKeptAlive() throws Exception {
         assertThat(client.leases().open(Duration.ofMinutes(10)).cancel(true)).isTrue();
         first.await(() -> state.ended(101));
 

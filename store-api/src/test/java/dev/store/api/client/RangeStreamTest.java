@@ -112,7 +112,7 @@ class RangeStreamTest {
     }
 
     @Test
-    void anErrorThatStaysIsThrown() {
+    void aPermanentErrorIsThrown() {
         one.breakStreams(ErrorCode.COMPACTED);
         two.breakStreams(ErrorCode.COMPACTED);
 
@@ -149,7 +149,7 @@ class RangeStreamTest {
     }
 
     @Test
-    void closingAnswersWhoeverWaits() throws InterruptedException {
+    void closingFailsThePendingRequest() throws InterruptedException {
         one.stop();
         two.stop();
         EntryStream stream = client.kv().stream(Keys.all());
@@ -162,7 +162,7 @@ class RangeStreamTest {
     }
 
     @Test
-    void whatHasNoOrderByKeyCannotBeStreamed() {
+    void onlyARangeInKeyOrderCanBeStreamed() {
         assertThatThrownBy(() -> client.kv().stream(Op.range(Keys.all()).descending()))
                 .isInstanceOf(IllegalArgumentException.class);
     }

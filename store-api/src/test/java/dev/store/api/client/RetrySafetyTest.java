@@ -65,7 +65,7 @@ class RetrySafetyTest {
 
     @ParameterizedTest
     @EnumSource(ErrorCode.class)
-    void aReadIsSentAgainIfItMaySucceedThen(ErrorCode code) {
+    void aReadIsRetriedAfterRetryableErrors(ErrorCode code) {
         one.next(FakeMember.Fault.REFUSE, code);
 
         CompletableFuture<GetAnswer> get = client.kv().get("a");
@@ -117,7 +117,7 @@ class RetrySafetyTest {
 
     @ParameterizedTest
     @EnumSource(ErrorCode.class)
-    void anErrorAfterALostAttemptIsNeverTakenAsProofThatNothingChanged(ErrorCode code) {
+    void anErrorAfterALostAttemptIsNeverReportedAsDefinite(ErrorCode code) {
         connectToBoth();
         one.next(FakeMember.Fault.APPLY_THEN_DROP, code);
         two.always(FakeMember.Fault.REFUSE, code);
@@ -128,7 +128,7 @@ class RetrySafetyTest {
                 .put("a", "1");
 
         StoreException error = GrpcErrors.fromGrpc(catchThrowable(put::join));
-        boolean answersTheOperation = List.of(
+        boolean responsesTheOperation = List.of(
                         ErrorCode.INVALID_ARGUMENT,
                         ErrorCode.DUPLICATE_KEY,
                         ErrorCode.TOO_LARGE,
@@ -163,7 +163,7 @@ class RetrySafetyTest {
                         ErrorCode.LAST_ADMINISTRATOR,
                         ErrorCode.ALREADY_APPLIED)
                 .contains(code);
-        if (answersTheOperation) {
+        if (responsesTheOperation) {
             assertThat(error.code()).isEqualTo(code);
         } else {
             assertThat(error.code().outcome()).as("%s", error).isEqualTo(ErrorCode.Outcome.UNKNOWN);

@@ -19,14 +19,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class SnapshotDownloadTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final byte[] bytes = new byte[300_000];
 
     @Test
     void aVerifiedSnapshotIsWrittenAndAnotherDoesNotOverwriteIt() throws Exception {
         new Random(1).nextBytes(bytes);
-        Path target = folder.resolve("backup");
+        Path target = directory.resolve("backup");
         try (FakeMember member = FakeMember.start(new FakeStore(), 1, new FakeSnapshotService(bytes, false));
                 StoreClient client = StoreClient.connect(member.endpoint())) {
             SnapshotReceipt receipt = client.maintenance().snapshot(target).join();
@@ -40,14 +40,14 @@ class SnapshotDownloadTest {
                     .hasCauseInstanceOf(UncheckedIOException.class)
                     .hasMessageContaining("exists");
         }
-        try (var files = Files.list(folder)) {
+        try (var files = Files.list(directory)) {
             assertThat(files).hasSize(1);
         }
     }
 
     @Test
     void aSnapshotWithAWrongHashLeavesNothingAndTheNextMemberIsAsked() throws Exception {
-        Path target = folder.resolve("backup");
+        Path target = directory.resolve("backup");
         try (FakeMember wrong = FakeMember.start(new FakeStore(), 1, new FakeSnapshotService(bytes, true));
                 FakeMember right = FakeMember.start(new FakeStore(), 2, new FakeSnapshotService(bytes, false))) {
             try (StoreClient client = StoreClient.connect(wrong.endpoint())) {
@@ -55,7 +55,7 @@ class SnapshotDownloadTest {
 
                 assertThat(GrpcErrors.fromGrpc(failure).code()).isEqualTo(ErrorCode.CONNECTION_LOST);
                 assertThat(failure).hasMessageContaining("SHA-256");
-                try (var files = Files.list(folder)) {
+                try (var files = Files.list(directory)) {
                     assertThat(files).isEmpty();
                 }
             }

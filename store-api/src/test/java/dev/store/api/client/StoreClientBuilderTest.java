@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that the builder validates settings immediately, and reports the given and the expected value. */
 class StoreClientBuilderTest {
     @Test
-    void endpointsAreTakenWithSpacesAndOnce() {
+    void endpointsAreTrimmedAndDeduplicated() {
         try (StoreClient client =
                 StoreClient.builder().endpoints(" a:1, [::1]:2 ,a:1,").inOrder().build()) {
             assertThat(client.endpoints()).isEqualTo(List.of("a:1", "[::1]:2"));
@@ -35,7 +35,7 @@ class StoreClientBuilderTest {
                 "https://host:7400",
                 "host:74a0"
             })
-    void whatIsNoEndpointIsRefused(String endpoints) {
+    void anInvalidEndpointIsRejected(String endpoints) {
         assertThatThrownBy(() -> StoreClient.connect(endpoints))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("expected");
@@ -50,7 +50,7 @@ class StoreClientBuilderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "-a", "A", "a_b", "a/b"})
-    void whatIsNoNamespaceIsRefused(String namespace) {
+    void anInvalidNamespaceIsRejected(String namespace) {
         StoreClientBuilder builder = StoreClient.builder();
 
         assertThatThrownBy(() -> builder.namespace(namespace)).hasMessageContaining("namespace: \"" + namespace + "\"");
@@ -64,7 +64,7 @@ class StoreClientBuilderTest {
     }
 
     @Test
-    void aTimeoutIsPositiveAndFarBelowTheMembersMemoryOfAnswers() {
+    void aTimeoutIsPositiveAndFarBelowTheDeduplicationPeriod() {
         StoreClientBuilder builder = StoreClient.builder().timeout(Duration.ofMinutes(5));
 
         assertThatThrownBy(() -> builder.timeout(Duration.ZERO)).hasMessageContaining("PT0S");

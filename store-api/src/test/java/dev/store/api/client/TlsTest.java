@@ -22,15 +22,15 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class TlsTest {
     @TempDir
-    Path folder;
+    Path directory;
 
-    private final FakeGuard guard = new FakeGuard();
-    private Certificates certificates;
+    private final FakeAuthenticator guard = new FakeAuthenticator();
+    private TestCa certificates;
 
     @BeforeEach
-    void makeAuthority() throws Exception {
+    void createCa() throws Exception {
         guard.wantsTokens = false;
-        certificates = new Certificates(folder, "authority");
+        certificates = new TestCa(directory, "authority");
     }
 
     private FakeMember member(String host, ClientAuth clients) throws Exception {
@@ -52,7 +52,7 @@ class TlsTest {
     }
 
     @Test
-    void aMemberWhoseAuthorityIsTrustedIsTalkedTo() throws Exception {
+    void aMemberWithATrustedCaIsAccepted() throws Exception {
         try (FakeMember member = member("localhost", ClientAuth.NONE);
                 StoreClient client = to(member).authorities(certificates.ca).build()) {
             assertThat(client.kv().put("k", "v").join().revision()).isPositive();
@@ -60,7 +60,7 @@ class TlsTest {
     }
 
     @Test
-    void whatVariablesNameIsUsed() throws Exception {
+    void environmentVariablesAreApplied() throws Exception {
         X509Bundle alice = certificates.issue("alice", "alice");
         Map<String, String> variables = Map.of(
                 "STORE_CA", certificates.ca.toString(),
@@ -77,8 +77,8 @@ class TlsTest {
     }
 
     @Test
-    void aMemberOfAnotherAuthorityIsRefusedWithWhatToDo() throws Exception {
-        Path other = new Certificates(folder, "other").ca;
+    void aMemberWithAnotherCaIsRejectedWithAHint() throws Exception {
+        Path other = new TestCa(directory, "other").ca;
         try (FakeMember member = member("localhost", ClientAuth.NONE)) {
             assertThat(failure(to(member).authorities(other))).hasMessageContaining("not signed by a trusted CA");
             assertThat(failure(to(member).tls())).hasMessageContaining("the CA file of the cluster");
@@ -100,7 +100,7 @@ class TlsTest {
     }
 
     @Test
-    void aCertificateThatIsReplacedCountsFromTheNextConnectionOn() throws Exception {
+    void aRotatedCertificateIsUsedForTheNextConnection() throws Exception {
         X509Bundle first = certificates.issue("first", "c");
         Path certificate = certificates.certificate(first, "own");
         Path key = certificates.key(first, "own");
@@ -126,7 +126,7 @@ class TlsTest {
     }
 
     @Test
-    void whoSpeaksTlsToAMemberThatDoesNotIsTold() throws Exception {
+    void tlsToAPlaintextMemberGivesAClearError() throws Exception {
         try (FakeMember member = FakeMember.secured(new FakeStore(), InsecureServerCredentials.create(), guard)) {
             assertThat(failure(to(member).authorities(certificates.ca))).hasMessageContaining("does not speak TLS");
         }
@@ -141,7 +141,7 @@ class TlsTest {
         Path empty = certificates.write("empty.pem", "");
         StoreClientBuilder builder = StoreClient.builder().endpoints("localhost");
 
-        assertThatThrownBy(() -> builder.authorities(folder.resolve("none")).build())
+        assertThatThrownBy(() -> builder.authorities(directory.resolve("none")).build())
                 .hasMessageContaining("none: no such file");
         assertThatThrownBy(() -> builder.authorities(empty).build()).hasMessageContaining("not a PEM file");
         assertThatThrownBy(() -> builder.authorities(key).build()).hasMessageContaining("a private key");

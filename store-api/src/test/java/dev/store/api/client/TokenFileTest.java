@@ -12,15 +12,15 @@ class TokenFileTest {
     /** Opening a named pipe again would block until another writer comes. */
     @Test
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void aPipeIsReadOnlyOnce(@TempDir Path folder) throws Exception {
-        Path pipe = folder.resolve("token");
+    void aPipeIsReadOnlyOnce(@TempDir Path directory) throws Exception {
+        Path pipe = directory.resolve("token");
         assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
                 .isZero();
         new ProcessBuilder("sh", "-c", "echo piped > \"$0\"", pipe.toString()).start();
 
         TokenFile token = new TokenFile(pipe, System::nanoTime);
 
-        assertThat(token.replaces("piped")).isFalse();
-        assertThat(token.replaces("another")).isTrue();
+        assertThat(token.canReplace("piped")).isFalse();
+        assertThat(token.canReplace("another")).isTrue();
     }
 }

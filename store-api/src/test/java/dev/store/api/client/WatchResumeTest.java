@@ -138,13 +138,13 @@ class WatchResumeTest {
     }
 
     @Test
-    void watchesFollowTheClientToAnotherMemberWithoutAWord() throws Exception {
+    void watchesMoveToAnotherMemberTransparently() throws Exception {
         Endpoints endpoints = new Endpoints(
                 List.of(one.endpoint(), two.endpoint()),
-                new ChannelMaker(InsecureChannelCredentials.create(), 10),
+                new ChannelFactory(InsecureChannelCredentials.create(), 10),
                 false);
-        Connection connection = new Connection(endpoints, false, null);
-        try (StoreClient moving = new StoreClient(new Scope(connection, Settings.DEFAULT))) {
+        ClientContext connection = new ClientContext(endpoints, false, null);
+        try (StoreClient moving = new StoreClient(new CallScope(connection, CallSettings.DEFAULT))) {
             Random random = new Random(1);
             grow(history, 20, random);
             WatchRecorder recorder = new WatchRecorder();
@@ -155,7 +155,7 @@ class WatchResumeTest {
                     .failed(ErrorCode.NO_LEADER, endpoints.pick(null).channel());
             assertThat(endpoints.pick(null).address()).isEqualTo(two.endpoint());
 
-            connection.watches().context().execute(connection.watches()::follow);
+            connection.watches().context().execute(connection.watches()::rebalance);
             grow(history, 20, random);
             recorder.awaitRevision(history.revision());
 

@@ -133,7 +133,7 @@ class WatchTest {
     }
 
     @Test
-    void aWatchThatIsWrongClosesWithItsError() throws Exception {
+    void anInvalidWatchClosesWithItsError() throws Exception {
         first.refuse(1, "INVALID_ARGUMENT");
 
         client.watch().prefix("").from(2).start(recorder);
@@ -144,7 +144,7 @@ class WatchTest {
     }
 
     @Test
-    void closingEndsTheWatchOnTheMemberAndTheStreamWithTheLastOne() throws Exception {
+    void closingCancelsTheWatchAndTheLastOneClosesTheStream() throws Exception {
         Watch other = client.watch().prefix("").from(100).start(events -> {});
         Watch watch = client.watch().prefix("").from(2).start(recorder);
         recorder.awaitRevision(6);
@@ -166,7 +166,7 @@ class WatchTest {
     }
 
     @Test
-    void aListenerThatThrowsEndsItsWatch() throws Exception {
+    void aListenerThatThrowsClosesItsWatch() throws Exception {
         Watch watch = client.watch().prefix("").from(2).start(events -> {
             throw new IllegalStateException("listener");
         });
@@ -178,7 +178,7 @@ class WatchTest {
     }
 
     @Test
-    void aListenerThatDoesNotGoOnHoldsLittleAndDoesNotHoldUpItsNeighbours() throws Exception {
+    void aBlockedListenerBuffersLittleAndDoesNotBlockOtherWatches() throws Exception {
         CountDownLatch goOn = new CountDownLatch(1);
         CountDownLatch all = new CountDownLatch(1);
         List<Long> slow = new CopyOnWriteArrayList<>();
@@ -212,7 +212,7 @@ class WatchTest {
     }
 
     @Test
-    void aStoppedListenerStopsTheMember() throws Exception {
+    void aBlockedListenerAppliesBackpressureToTheMember() throws Exception {
         CountDownLatch goOn = new CountDownLatch(1);
         byte[] big = new byte[64 * 1024];
         WatchRecorder slow = new WatchRecorder();
@@ -257,7 +257,7 @@ class WatchTest {
     }
 
     @Test
-    void closingTheClientEndsItsWatches() throws Exception {
+    void closingTheClientClosesItsWatches() throws Exception {
         client.watch().prefix("").from(2).start(recorder);
         recorder.awaitRevision(6);
 
@@ -272,7 +272,7 @@ class WatchTest {
     }
 
     @Test
-    void aPlanRefusesWhatCannotBe() {
+    void invalidWatchOptionsAreRejected() {
         WatchPlan plan = client.watch().prefix("");
 
         assertThatThrownBy(() -> plan.from(0)).hasMessageContaining("revision: 0");

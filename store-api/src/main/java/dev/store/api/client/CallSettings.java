@@ -13,7 +13,7 @@ import java.time.Duration;
  * @param exactlyOnce whether writes carry an operation id
  * @param readYourWrites whether serializable reads reflect at least the highest revision that this client has seen
  */
-record Settings(
+record CallSettings(
         String namespace,
         long timeoutNanos,
         boolean serializable,
@@ -26,36 +26,36 @@ record Settings(
      */
     static final Duration LONGEST_TIMEOUT = Limits.OPERATION_MEMORY.dividedBy(2);
 
-    static final Settings DEFAULT = new Settings("", 5_000_000_000L, false, 0, true, true);
+    static final CallSettings DEFAULT = new CallSettings("", 5_000_000_000L, false, 0, true, true);
 
-    Settings withNamespace(String name) {
-        return new Settings(name, timeoutNanos, serializable, atLeast, exactlyOnce, readYourWrites);
+    CallSettings withNamespace(String name) {
+        return new CallSettings(name, timeoutNanos, serializable, atLeast, exactlyOnce, readYourWrites);
     }
 
-    Settings withTimeout(Duration timeout) {
+    CallSettings withTimeout(Duration timeout) {
         if (timeout.isNegative() || timeout.isZero() || timeout.compareTo(LONGEST_TIMEOUT) > 0) {
             throw new IllegalArgumentException(
                     "timeout: " + timeout + " (expected: more than 0 and at most " + LONGEST_TIMEOUT + ")");
         }
-        return new Settings(namespace, timeout.toNanos(), serializable, atLeast, exactlyOnce, readYourWrites);
+        return new CallSettings(namespace, timeout.toNanos(), serializable, atLeast, exactlyOnce, readYourWrites);
     }
 
-    Settings withSerializable(boolean wanted) {
-        return new Settings(namespace, timeoutNanos, wanted, atLeast, exactlyOnce, readYourWrites);
+    CallSettings withSerializable(boolean wanted) {
+        return new CallSettings(namespace, timeoutNanos, wanted, atLeast, exactlyOnce, readYourWrites);
     }
 
-    Settings withAtLeast(long revision) {
+    CallSettings withAtLeast(long revision) {
         if (revision < 0) {
             throw new IllegalArgumentException("revision: " + revision + " (expected: >= 0)");
         }
-        return new Settings(namespace, timeoutNanos, serializable, revision, exactlyOnce, readYourWrites);
+        return new CallSettings(namespace, timeoutNanos, serializable, revision, exactlyOnce, readYourWrites);
     }
 
-    Settings withExactlyOnce(boolean wanted) {
-        return new Settings(namespace, timeoutNanos, serializable, atLeast, wanted, readYourWrites);
+    CallSettings withExactlyOnce(boolean wanted) {
+        return new CallSettings(namespace, timeoutNanos, serializable, atLeast, wanted, readYourWrites);
     }
 
-    Settings withReadYourWrites(boolean wanted) {
-        return new Settings(namespace, timeoutNanos, serializable, atLeast, exactlyOnce, wanted);
+    CallSettings withReadYourWrites(boolean wanted) {
+        return new CallSettings(namespace, timeoutNanos, serializable, atLeast, exactlyOnce, wanted);
     }
 }

@@ -10,15 +10,15 @@ import java.nio.channels.ClosedChannelException;
 import org.junit.jupiter.api.Test;
 
 /** Tests the conversion of gRPC transport failures to error codes. */
-class FailuresTest {
+class StatusTranslatorTest {
     @Test
-    void aConnectionThatIsGoneWhileTheRequestIsWrittenIsLostAndNoFaultOfTheMember() {
-        Endpoint endpoint = new Endpoint("127.0.0.1:1", new ChannelMaker(InsecureChannelCredentials.create(), 10));
+    void aChannelClosedDuringAWriteIsReportedAsConnectionLost() {
+        Endpoint endpoint = new Endpoint("127.0.0.1:1", new ChannelFactory(InsecureChannelCredentials.create(), 10));
         Status status = Status.UNKNOWN.withDescription("channel closed").withCause(new ClosedChannelException());
 
-        assertThat(Failures.of(status, new Metadata(), "127.0.0.1:1", endpoint).code())
+        assertThat(StatusTranslator.of(status, new Metadata(), "127.0.0.1:1", endpoint).code())
                 .isEqualTo(ErrorCode.CONNECTION_LOST);
-        assertThat(Failures.of(Status.UNKNOWN, new Metadata(), "127.0.0.1:1", endpoint)
+        assertThat(StatusTranslator.of(Status.UNKNOWN, new Metadata(), "127.0.0.1:1", endpoint)
                         .code())
                 .isEqualTo(ErrorCode.INTERNAL);
     }

@@ -7,19 +7,19 @@ import java.util.concurrent.atomic.AtomicLong;
  * their minimum revision are monotonic, whichever member serves them. Each namespace is tracked separately. The value
  * is reset when a different cluster responds at the same addresses, such as one restored from a backup.
  */
-final class Session {
+final class RevisionTracker {
     private final AtomicLong highest = new AtomicLong();
     /** Id of the cluster that responded last; 0 before the first response. */
     private volatile long cluster;
 
     void saw(Header header) {
         if (header.clusterId() != cluster && header.clusterId() != 0) {
-            meet(header);
+            switchCluster(header);
         }
         saw(header.revision());
     }
 
-    private synchronized void meet(Header header) {
+    private synchronized void switchCluster(Header header) {
         if (cluster != 0 && header.clusterId() != cluster) {
             // The previous cluster's revision is not a valid minimum here: this cluster may never reach it.
             highest.set(header.revision());

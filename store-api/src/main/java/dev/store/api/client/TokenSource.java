@@ -3,30 +3,30 @@ package dev.store.api.client;
 import dev.store.api.error.StoreException;
 
 /** The source of the bearer token that authenticates calls. Thread-safe. */
-interface Proof {
+interface TokenSource {
     /** A callback that receives a token, or the reason why there is none. */
-    interface Taker {
+    interface Callback {
         void token(String token);
 
-        void none(StoreException why);
+        void failed(StoreException why);
     }
 
     /** Passes a token to the callback, immediately if one is available. */
-    void give(Taker taker);
+    void fetch(Callback taker);
 
     /** Whether a different token is available, or can be obtained, after a member has rejected this one. */
-    boolean replaces(String refused);
+    boolean canReplace(String refused);
 
     /** Returns a source of one fixed token. */
-    static Proof fixed(String token) {
-        return new Proof() {
+    static TokenSource fixed(String token) {
+        return new TokenSource() {
             @Override
-            public void give(Taker taker) {
+            public void fetch(Callback taker) {
                 taker.token(token);
             }
 
             @Override
-            public boolean replaces(String refused) {
+            public boolean canReplace(String refused) {
                 return false;
             }
         };

@@ -12,26 +12,26 @@ import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** The TLS and authentication settings of a {@link StoreClientBuilder}. */
-final class Security {
+final class SecuritySettings {
     /** The value of {@code STORE_CA} that selects the JVM's default trust store. */
     private static final String SYSTEM = "system";
 
     private boolean tls;
-    private @Nullable Path authorities;
+    private @Nullable Path caFile;
     private @Nullable Path certificate;
     private @Nullable Path key;
     private @Nullable ChannelCredentials given;
     private @Nullable String serverName;
-    private @Nullable Proof proof;
+    private @Nullable TokenSource tokenSource;
     private @Nullable LoginExchange exchange;
 
     void tls() {
         tls = true;
     }
 
-    void authorities(Path file) {
+    void caFile(Path file) {
         tls = true;
-        authorities = file;
+        caFile = file;
     }
 
     void certificate(Path chain, @Nullable Path secret) {
@@ -49,18 +49,18 @@ final class Security {
     }
 
     void token(String token) {
-        proof = Proof.fixed(TokenText.checked(token, "token"));
+        tokenSource = TokenSource.fixed(TokenText.checked(token, "token"));
         exchange = null;
     }
 
     void tokenFile(Path file) {
-        proof = new TokenFile(file, System::nanoTime);
+        tokenSource = new TokenFile(file, System::nanoTime);
         exchange = null;
     }
 
     void login(String user, String password) {
         exchange = new LoginExchange(user, password);
-        proof = new Login(exchange, System::nanoTime, System::currentTimeMillis);
+        tokenSource = new LoginTokenSource(exchange, System::nanoTime, System::currentTimeMillis);
     }
 
     /** Applies environment variables; see {@link StoreClientBuilder#environment}. */
@@ -69,7 +69,7 @@ final class Security {
         if (ca.equals(SYSTEM)) {
             tls();
         } else if (!ca.isEmpty()) {
-            authorities(Path.of(ca));
+            caFile(Path.of(ca));
         }
         String chain = variables.getOrDefault("STORE_CERT", "");
         String secret = variables.getOrDefault("STORE_KEY", "");
@@ -92,13 +92,13 @@ final class Security {
     }
 
     /** Creates the client's channel factory. */
-    ChannelMaker channels(long pingSeconds) {
-        return new ChannelMaker(
+    ChannelFactory channels(long pingSeconds) {
+        return new ChannelFactory(
                 credentials(),
                 pingSeconds,
                 ColdStart.OF_PROCESS,
                 serverName,
-                proof == null ? null : new Proving(proof));
+                tokenSource == null ? null : new AuthInterceptor(tokenSource));
     }
 
     private ChannelCredentials credentials() {
@@ -112,7 +112,7 @@ final class Security {
         if (!tls) {
             return InsecureChannelCredentials.create();
         }
-        TlsFiles files = TlsFiles.read(authorities, certificate, key);
+        TlsFiles files = TlsFiles.read(caFile, certificate, key);
         TlsChannelCredentials.Builder credentials = TlsChannelCredentials.newBuilder();
         TrustManager[] trust = files.trustManagers();
         if (trust != null) {
@@ -126,10 +126,10 @@ final class Security {
     }
 
     /** Passes the new client's connections to the password login, if there is one. */
-    Scope connected(Scope scope) {
+    CallScope connected(CallScope scope) {
         LoginExchange logsIn = exchange;
         if (logsIn != null) {
-            logsIn.over(scope);
+            logsIn.bind(scope);
         }
         return scope;
     }

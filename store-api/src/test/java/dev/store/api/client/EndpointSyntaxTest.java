@@ -7,11 +7,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
 /** Tests that the client accepts the same address syntax as the server and the command line. */
-class SpellingsTest {
+class EndpointSyntaxTest {
     /** The same table is used for configuration content, settings, options and environment variables. */
     @ParameterizedTest
     @CsvFileSource(files = "src/test/resources/spellings.txt", delimiter = '|', quoteCharacter = '`')
-    void theClientReadsAddressesAsEverybodyDoes(String kind, String typed, String meaning) {
+    void theClientAcceptsTheCommonAddressSyntax(String kind, String typed, String meaning) {
         String text = typed.replace("\\n", "\n");
         if (kind.equals("address") && meaning.equals("-")) {
             assertThatThrownBy(() -> endpoints(text)).hasMessageContaining("expected: ");

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * in flight. The window from that number to the next one therefore never exceeds the limit. Further writes wait in a
  * queue of the same length, and fail if it is full.
  */
-final class Operations {
+final class OperationSequencer {
     /** A write that waits for its sequence number. */
     interface Waiter {
         /** Receives the operation id. Called without locks held. */
@@ -38,11 +38,11 @@ final class Operations {
     private boolean draining;
     private boolean closed;
 
-    Operations() {
+    OperationSequencer() {
         this(randomId(), Limits.OPERATIONS_PER_CLIENT);
     }
 
-    Operations(long clientId, int window) {
+    OperationSequencer(long clientId, int window) {
         this.clientId = clientId;
         this.window = window;
         this.done = new BitSet(window);

@@ -29,19 +29,19 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the response type
  * @param <T> the result type that the caller gets
  */
-abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.Waiter, Runnable {
+abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements OperationSequencer.Waiter, Runnable {
     private static final long SHORTEST_ATTEMPT_NANOS = 500_000_000L;
     /**
      * No attempt is started with less time than this left. It would probably hit the deadline, and so turn a definite
      * failure into an unknown outcome.
      */
-    private static final long LEAST_ATTEMPT_NANOS = 20_000_000L;
+    private static final long MIN_REMAINING_NANOS = 20_000_000L;
 
     private static final Backoff BACKOFF = new Backoff(25_000_000L, 500_000_000L);
 
-    private final Scope scope;
+    private final CallScope scope;
     private final MethodDescriptor<Q, R> method;
-    private final Retry retry;
+    private final RetryPolicy retry;
     private final @Nullable Endpoint pinned;
     private final @Nullable Metadata trace;
     // Each attempt is started by the completion of the previous one, so these fields need no lock.
@@ -52,16 +52,16 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
     private int attempts;
     private int unreachable;
     private boolean maybeApplied;
-    private @Nullable StoreException told;
+    private @Nullable StoreException lastMemberError;
 
     private final AtomicBoolean ended = new AtomicBoolean();
     private volatile @Nullable ClientCall<Q, R> current;
 
-    Call(Scope scope, MethodDescriptor<Q, R> method, Retry retry) {
+    RetryingCall(CallScope scope, MethodDescriptor<Q, R> method, RetryPolicy retry) {
         this(scope, method, retry, null);
     }
 
-    Call(Scope scope, MethodDescriptor<Q, R> method, Retry retry, @Nullable Endpoint pinned) {
+    RetryingCall(CallScope scope, MethodDescriptor<Q, R> method, RetryPolicy retry, @Nullable Endpoint pinned) {
         this.scope = scope;
         this.method = method;
         this.retry = retry;
@@ -76,7 +76,7 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
     abstract Q request(@Nullable OperationId operation);
 
     /** Converts the response to the caller's result. */
-    abstract T answer(R response);
+    abstract T toResult(R response);
 
     /** The header of a response, if the {@link WriteRouter} is to learn from this call. */
     @Nullable
@@ -85,11 +85,11 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
     }
 
     /** Starts the first attempt. */
-    final Call<Q, R, T> start() {
-        if (retry == Retry.EXACTLY_ONCE) {
+    final RetryingCall<Q, R, T> start() {
+        if (retry == RetryPolicy.EXACTLY_ONCE) {
             if (scope.connection.operations().begin(this)) {
                 if (operation == null) {
-                    giveUpWaitingInTime();
+                    scheduleQueueTimeout();
                 }
             } else {
                 fail(overloaded("queue: full"));
@@ -101,8 +101,8 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
     }
 
     /** The retry policy for writes in a scope. */
-    static Retry mutation(Scope scope) {
-        return scope.settings.exactlyOnce() ? Retry.EXACTLY_ONCE : Retry.ONCE;
+    static RetryPolicy mutation(CallScope scope) {
+        return scope.settings.exactlyOnce() ? RetryPolicy.EXACTLY_ONCE : RetryPolicy.ONCE;
     }
 
     @Override
@@ -117,7 +117,7 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
     }
 
     /** Applies the call's timeout to a write that is still waiting for a sequence number. */
-    private void giveUpWaitingInTime() {
+    private void scheduleQueueTimeout() {
         scope.connection.timer().after(deadlineNanos - System.nanoTime(), () -> {
             if (scope.connection.operations().withdraw(this)) {
                 fail(overloaded("waited: " + TimeUnit.NANOSECONDS.toMillis(scope.settings.timeoutNanos()) + " ms"));
@@ -176,7 +176,7 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
 
     /** Only a write that can be retried safely may move the client to another member. */
     private Endpoint first() {
-        return retry == Retry.EXACTLY_ONCE
+        return retry == RetryPolicy.EXACTLY_ONCE
                 ? scope.connection.pickForWrite()
                 : scope.connection.endpoints().pick(null);
     }
@@ -206,7 +206,7 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
             return;
         }
         long remaining = deadlineNanos - System.nanoTime();
-        if (remaining < LEAST_ATTEMPT_NANOS && mayBeProlonged(code, endpoint)) {
+        if (remaining < MIN_REMAINING_NANOS && mayBeProlonged(code, endpoint)) {
             prolonged = true;
             deadlineNanos += scope.settings.timeoutNanos();
             remaining += scope.settings.timeoutNanos();
@@ -219,23 +219,23 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
                     && attempts >= scope.connection.endpoints().size());
         }
         if (code != ErrorCode.DEADLINE_EXCEEDED) {
-            told = error;
+            lastMemberError = error;
         }
         if (again) {
             maybeApplied |= retry.mutates() && code.outcome() == ErrorCode.Outcome.UNKNOWN;
             next = scope.connection.endpoints().pick(endpoint);
-            long pause = Math.max(pauseNanos(code, endpoint), wishedPauseNanos(error));
+            long pause = Math.max(pauseNanos(code, endpoint), retryAfterNanos(error));
             if (pause == 0) {
                 attempt();
                 return;
             }
-            if (pause + LEAST_ATTEMPT_NANOS < remaining) {
+            if (pause + MIN_REMAINING_NANOS < remaining) {
                 scope.connection.timer().after(pause, this);
                 return;
             }
         }
         end();
-        fail(maybeApplied && !answersTheOperation(code) ? unknown(error) : afterAttempts(error));
+        fail(maybeApplied && !isFinalResult(code) ? unknown(error) : afterAttempts(error));
     }
 
     /** Whether to extend the deadline once, so that the first call of a slowly starting process does not fail. */
@@ -256,7 +256,7 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
     }
 
     /** The delay that the member requested in {@code retry_after_ms}, or 0. */
-    private static long wishedPauseNanos(StoreException error) {
+    private static long retryAfterNanos(StoreException error) {
         String millis = error.details().get("retry_after_ms");
         return millis != null && millis.matches("\\d{1,9}") ? Long.parseLong(millis) * 1_000_000L : 0;
     }
@@ -265,7 +265,7 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
      * Whether the error is the cluster's result for the operation, and so also covers its earlier attempts. Any other
      * error says only that this attempt had no effect.
      */
-    private static boolean answersTheOperation(ErrorCode code) {
+    private static boolean isFinalResult(ErrorCode code) {
         // No default branch, so that a new error code is a compile error here.
         return switch (code) {
             case INVALID_ARGUMENT,
@@ -339,14 +339,14 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
         }
         return new StoreException(
                 error.code(),
-                error.getMessage() + " (after " + attempts + " attempts" + whatWasBefore(error) + ")",
+                error.getMessage() + " (after " + attempts + " attempts" + earlierErrorSuffix(error) + ")",
                 error.details(),
                 error.getCause());
     }
 
     /** A timeout does not explain why all attempts failed, so this adds the last error that a member returned. */
-    private String whatWasBefore(StoreException last) {
-        StoreException before = told;
+    private String earlierErrorSuffix(StoreException last) {
+        StoreException before = lastMemberError;
         return before == null || before == last ? "" : "; before: " + before.code() + ": " + before.getMessage();
     }
 
@@ -405,12 +405,12 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
         public void onClose(Status status, Metadata trailers) {
             R message = response;
             if (status.isOk() && message != null) {
-                answered(message);
+                onResponse(message);
                 return;
             }
             StoreException error = status.isOk()
                     ? new StoreException(ErrorCode.INTERNAL, "response: none (expected: one message)")
-                    : Failures.of(
+                    : StatusTranslator.of(
                             status, trailers, call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), endpoint);
             if (!isCancelled()) {
                 // Only here: a cancellation by the caller says nothing about the member's health.
@@ -419,16 +419,16 @@ abstract class Call<Q, R, T> extends CompletableFuture<T> implements Operations.
             failed(error, endpoint);
         }
 
-        private void answered(R message) {
+        private void onResponse(R message) {
             endpoint.succeeded();
-            ResponseHeader header = retry == Retry.EXACTLY_ONCE ? header(message) : null;
+            ResponseHeader header = retry == RetryPolicy.EXACTLY_ONCE ? header(message) : null;
             if (header != null) {
                 scope.connection.writeRouter().acknowledged(endpoint, header);
             }
             end();
             T value;
             try {
-                value = answer(message);
+                value = toResult(message);
             } catch (RuntimeException e) {
                 fail(GrpcErrors.fromGrpc(e));
                 return;

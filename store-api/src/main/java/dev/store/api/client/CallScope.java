@@ -4,26 +4,26 @@ import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 
 /** The context of a view of the client: the shared connection, the view's settings, and its namespace's session. */
-final class Scope {
-    final Connection connection;
-    final Settings settings;
-    final Session session;
+final class CallScope {
+    final ClientContext connection;
+    final CallSettings settings;
+    final RevisionTracker session;
 
-    Scope(Connection connection, Settings settings) {
+    CallScope(ClientContext connection, CallSettings settings) {
         this(connection, settings, connection.session(settings.namespace()));
     }
 
-    private Scope(Connection connection, Settings settings, Session session) {
+    private CallScope(ClientContext connection, CallSettings settings, RevisionTracker session) {
         this.connection = connection;
         this.settings = settings;
         this.session = session;
     }
 
     /** Returns a scope with other settings. It keeps the session if the namespace is the same. */
-    Scope with(Settings changed) {
+    CallScope with(CallSettings changed) {
         return changed.namespace().equals(settings.namespace())
-                ? new Scope(connection, changed, session)
-                : new Scope(connection, changed);
+                ? new CallScope(connection, changed, session)
+                : new CallScope(connection, changed);
     }
 
     String namespace() {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Queues the callbacks of one watch listener, and runs them one at a time and in order on an executor. The flow-control
  * credit of the source stream bounds the queue: each item returns its credit when it is delivered or dropped.
  */
-final class Delivery implements Runnable {
+final class ListenerQueue implements Runnable {
     /**
      * After this many consecutive callbacks, the thread is returned to the executor so that other listeners can run.
      */
@@ -22,7 +22,7 @@ final class Delivery implements Runnable {
     private record Item(Runnable call, @Nullable WatchStream credit) {}
 
     private final Executor executor;
-    private final Consumer<WatchStream> giveBack;
+    private final Consumer<WatchStream> returnCredit;
     private final Consumer<Throwable> broken;
     private final Queue<Item> queue = new ArrayDeque<>();
     private boolean running;
@@ -36,13 +36,13 @@ final class Delivery implements Runnable {
     /**
      * Creates an empty queue.
      *
-     * @param giveBack receives the credit of an item; called without locks held
+     * @param returnCredit receives the credit of an item; called without locks held
      * @param broken called when the listener throws or the executor rejects a task; only the final callback is
      *     delivered after that
      */
-    Delivery(Executor executor, Consumer<WatchStream> giveBack, Consumer<Throwable> broken) {
+    ListenerQueue(Executor executor, Consumer<WatchStream> returnCredit, Consumer<Throwable> broken) {
         this.executor = executor;
-        this.giveBack = giveBack;
+        this.returnCredit = returnCredit;
         this.broken = broken;
     }
 
@@ -58,7 +58,7 @@ final class Delivery implements Runnable {
             }
         }
         if (dropped && credit != null) {
-            giveBack.accept(credit);
+            returnCredit.accept(credit);
         }
         if (start) {
             schedule();
@@ -82,7 +82,7 @@ final class Delivery implements Runnable {
             start = !running;
             running = true;
         }
-        credits.forEach(giveBack);
+        credits.forEach(returnCredit);
         if (start) {
             schedule();
         }
@@ -99,7 +99,7 @@ final class Delivery implements Runnable {
                 queue.add(new Item(item.call(), null));
             }
         }
-        credits.forEach(giveBack);
+        credits.forEach(returnCredit);
     }
 
     synchronized int waiting() {
@@ -140,7 +140,7 @@ final class Delivery implements Runnable {
                 queue.clear();
             }
         }
-        credits.forEach(giveBack);
+        credits.forEach(returnCredit);
         broken.accept(failure);
     }
 
@@ -162,7 +162,7 @@ final class Delivery implements Runnable {
             }
             delivered.incrementAndGet();
             if (item.credit() != null) {
-                giveBack.accept(item.credit());
+                returnCredit.accept(item.credit());
             }
         }
         schedule();

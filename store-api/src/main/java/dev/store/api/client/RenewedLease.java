@@ -6,41 +6,41 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** A lease that {@link KeepAlives} renews. Non-volatile fields are used only within its synchronization context. */
-final class KeptLease implements Lease {
+/** A lease that {@link LeaseRenewer} renews. Non-volatile fields are used only within its synchronization context. */
+final class RenewedLease implements Lease {
     /**
      * Caps the renewal interval, so that the holder of a long lease soon learns if a restore or an operator revoked it.
      */
     private static final long LONGEST_INTERVAL_NANOS = 30_000_000_000L;
 
-    private final Scope scope;
+    private final CallScope scope;
     private final long id;
     private final CompletableFuture<Lease> first = new CompletableFuture<>();
     private final CompletableFuture<StoreException> lost = new CompletableFuture<>();
     private volatile long ttlNanos;
-    private volatile long endsNanos;
+    private volatile long expiresNanos;
     private volatile boolean over;
     private long dueNanos;
 
     /** Creates a handle for an existing lease with unknown TTL. {@link #first} completes after the first renewal. */
-    KeptLease(Scope scope, long id) {
+    RenewedLease(CallScope scope, long id) {
         this(scope, id, 0, System.nanoTime());
         // The first renewal may take as long as a call's timeout.
-        endsNanos = System.nanoTime() + scope.settings.timeoutNanos();
+        expiresNanos = System.nanoTime() + scope.settings.timeoutNanos();
         dueNanos = System.nanoTime();
     }
 
     /** Creates a handle for a lease whose grant request was sent at {@code sentNanos}. */
-    KeptLease(Scope scope, long id, long ttlNanos, long sentNanos) {
+    RenewedLease(CallScope scope, long id, long ttlNanos, long sentNanos) {
         this.scope = scope;
         this.id = id;
         this.ttlNanos = ttlNanos;
-        this.endsNanos = sentNanos + ttlNanos;
+        this.expiresNanos = sentNanos + ttlNanos;
         this.dueNanos = sentNanos + intervalNanos(ttlNanos);
     }
 
     /** Marks a newly granted lease as ready, without waiting for a renewal. */
-    KeptLease granted() {
+    RenewedLease granted() {
         first.complete(this);
         return this;
     }
@@ -62,8 +62,8 @@ final class KeptLease implements Lease {
         return dueNanos;
     }
 
-    long endsNanos() {
-        return endsNanos;
+    long expiresNanos() {
+        return expiresNanos;
     }
 
     /** How early the lease may be renewed so that it can be batched with others. */
@@ -83,7 +83,7 @@ final class KeptLease implements Lease {
     /** Records that the renewal sent at {@code sentNanos} was acknowledged. */
     void renewed(long newTtlNanos, long sentNanos) {
         ttlNanos = newTtlNanos;
-        endsNanos = sentNanos + newTtlNanos;
+        expiresNanos = sentNanos + newTtlNanos;
         dueNanos = sentNanos + intervalNanos(newTtlNanos);
         if (!first.isDone()) {
             scope.connection.complete(() -> first.complete(this), scope.settings.timeoutNanos());
@@ -116,7 +116,7 @@ final class KeptLease implements Lease {
 
     @Override
     public Duration remaining() {
-        return over ? Duration.ZERO : Duration.ofNanos(Math.max(0, endsNanos - System.nanoTime()));
+        return over ? Duration.ZERO : Duration.ofNanos(Math.max(0, expiresNanos - System.nanoTime()));
     }
 
     @Override

@@ -9,21 +9,21 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Creates gRPC channels with the transport that is on the class path: Netty by default, or OkHttp. */
-final class ChannelMaker {
+final class ChannelFactory {
     /** The largest message that a member may send. A page or a fragment has at most a few MiB. */
-    static final int MAX_ANSWER_BYTES = 16 * 1024 * 1024;
+    static final int MAX_RESPONSE_BYTES = 16 * 1024 * 1024;
 
     private final ChannelCredentials credentials;
     private final long pingSeconds;
     private final ColdStart coldStart;
     private final @Nullable String serverName;
-    private final @Nullable ClientInterceptor proving;
+    private final @Nullable ClientInterceptor authInterceptor;
 
-    ChannelMaker(ChannelCredentials credentials, long pingSeconds) {
+    ChannelFactory(ChannelCredentials credentials, long pingSeconds) {
         this(credentials, pingSeconds, ColdStart.OF_PROCESS);
     }
 
-    ChannelMaker(ChannelCredentials credentials, long pingSeconds, ColdStart coldStart) {
+    ChannelFactory(ChannelCredentials credentials, long pingSeconds, ColdStart coldStart) {
         this(credentials, pingSeconds, coldStart, null, null);
     }
 
@@ -31,19 +31,19 @@ final class ChannelMaker {
      * Creates the factory.
      *
      * @param serverName the name to expect in the members' certificates; null for the host that is dialed
-     * @param proving adds credentials to each call; null for anonymous calls
+     * @param authInterceptor adds credentials to each call; null for anonymous calls
      */
-    ChannelMaker(
+    ChannelFactory(
             ChannelCredentials credentials,
             long pingSeconds,
             ColdStart coldStart,
             @Nullable String serverName,
-            @Nullable ClientInterceptor proving) {
+            @Nullable ClientInterceptor authInterceptor) {
         this.credentials = credentials;
         this.pingSeconds = pingSeconds;
         this.coldStart = coldStart;
         this.serverName = serverName;
-        this.proving = proving;
+        this.authInterceptor = authInterceptor;
     }
 
     ColdStart coldStart() {
@@ -57,7 +57,7 @@ final class ChannelMaker {
                 // This client does its own retries, because only it knows which ones are safe.
                 .disableRetry()
                 .disableServiceConfigLookUp()
-                .maxInboundMessageSize(MAX_ANSWER_BYTES)
+                .maxInboundMessageSize(MAX_RESPONSE_BYTES)
                 .keepAliveTime(pingSeconds, TimeUnit.SECONDS)
                 .keepAliveTimeout(10, TimeUnit.SECONDS);
         if (!builder.getClass().getName().startsWith("io.grpc.okhttp.")) {
@@ -69,8 +69,8 @@ final class ChannelMaker {
         if (serverName != null) {
             builder.overrideAuthority(serverName);
         }
-        if (proving != null) {
-            builder.intercept(proving);
+        if (authInterceptor != null) {
+            builder.intercept(authInterceptor);
         }
         return builder.build();
     }

@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLSession;
 
 /** A fake authenticator that accepts known tokens, and issues them for the password "right horse". */
-final class FakeGuard extends AccessGrpc.AccessImplBase implements ServerInterceptor {
+final class FakeAuthenticator extends AccessGrpc.AccessImplBase implements ServerInterceptor {
     static final String PASSWORD = "right horse";
 
     private static final Metadata.Key<String> AUTHORIZATION =

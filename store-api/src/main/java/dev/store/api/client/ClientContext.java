@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * The state that all views of one client share. Its components are created lazily, because a short-lived process needs
  * few of them.
  */
-final class Connection {
-    private static final long LEAST_PATIENCE_NANOS = 10_000_000L;
+final class ClientContext {
+    private static final long MIN_TIMEOUT_NANOS = 10_000_000L;
 
     private final Endpoints endpoints;
     private final WriteRouter writeRouter;
@@ -23,15 +23,15 @@ final class Connection {
     private final @Nullable TraceContext trace;
     private final @Nullable ConfigInstance caller;
     private final Timer timer = new Timer();
-    private final Map<String, Session> sessions = new ConcurrentHashMap<>();
-    private volatile @Nullable Operations operations;
+    private final Map<String, RevisionTracker> sessions = new ConcurrentHashMap<>();
+    private volatile @Nullable OperationSequencer operations;
     private @Nullable Executor workers;
     private volatile @Nullable WatchStreams watches;
-    private volatile @Nullable KeepAlives keepAlives;
+    private volatile @Nullable LeaseRenewer keepAlives;
     private final Map<String, Object> parts = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    Connection(Endpoints endpoints, boolean failFast, @Nullable Executor callbacks) {
+    ClientContext(Endpoints endpoints, boolean failFast, @Nullable Executor callbacks) {
         this(endpoints, failFast, callbacks, null, null);
     }
 
@@ -41,7 +41,7 @@ final class Connection {
      * @param trace supplies the trace context of calls; null for none
      * @param caller the identity of this client as a caller of services; null if not configured
      */
-    Connection(
+    ClientContext(
             Endpoints endpoints,
             boolean failFast,
             @Nullable Executor callbacks,
@@ -96,13 +96,13 @@ final class Connection {
         return timer;
     }
 
-    Session session(String namespace) {
-        Session known = sessions.get(namespace);
+    RevisionTracker session(String namespace) {
+        RevisionTracker known = sessions.get(namespace);
         if (known != null) {
             return known;
         }
-        Session fresh = new Session();
-        Session other = sessions.putIfAbsent(namespace, fresh);
+        RevisionTracker fresh = new RevisionTracker();
+        RevisionTracker other = sessions.putIfAbsent(namespace, fresh);
         return other != null ? other : fresh;
     }
 
@@ -111,15 +111,15 @@ final class Connection {
         return parts.computeIfAbsent(name, key -> make.get());
     }
 
-    Operations operations() {
-        Operations made = operations;
+    OperationSequencer operations() {
+        OperationSequencer made = operations;
         return made != null ? made : makeOperations();
     }
 
-    private synchronized Operations makeOperations() {
-        Operations made = operations;
+    private synchronized OperationSequencer makeOperations() {
+        OperationSequencer made = operations;
         if (made == null) {
-            made = new Operations();
+            made = new OperationSequencer();
             operations = made;
             if (closed) {
                 made.close();
@@ -145,7 +145,7 @@ final class Connection {
      * Completes a future on the application's executor, if there is one. A client thread does it if that executor
      * rejects the task or does not run it in time, because its threads may be blocked on this very future.
      */
-    void complete(Runnable completion, long patienceNanos) {
+    void complete(Runnable completion, long timeoutNanos) {
         Executor chosen = callbacks;
         if (chosen == null) {
             workers().execute(completion);
@@ -158,7 +158,7 @@ final class Connection {
             }
         };
         Timer.Task late = timer.after(
-                Math.max(LEAST_PATIENCE_NANOS, patienceNanos), () -> workers().execute(once));
+                Math.max(MIN_TIMEOUT_NANOS, timeoutNanos), () -> workers().execute(once));
         try {
             chosen.execute(() -> {
                 late.cancel();
@@ -191,10 +191,10 @@ final class Connection {
         return made;
     }
 
-    synchronized KeepAlives keepAlives() {
-        KeepAlives made = keepAlives;
+    synchronized LeaseRenewer keepAlives() {
+        LeaseRenewer made = keepAlives;
         if (made == null) {
-            made = new KeepAlives(this);
+            made = new LeaseRenewer(this);
             keepAlives = made;
             if (closed) {
                 made.close();
@@ -208,9 +208,9 @@ final class Connection {
     }
 
     void close() {
-        Operations numbers;
+        OperationSequencer numbers;
         WatchStreams watching;
-        KeepAlives renewing;
+        LeaseRenewer renewing;
         synchronized (this) {
             if (closed) {
                 return;

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
  * A resumable watch, which connects its listener to the successive streams that carry it. Its fields are used only
  * within the synchronization context of {@link WatchStreams}.
  */
-final class Watching implements Watch {
+final class ResumableWatch implements Watch {
     private final WatchPlan plan;
     private final WatchListener listener;
     private final WatchStreams streams;
     private final WatchPosition position;
-    private final Delivery delivery;
+    private final ListenerQueue delivery;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     private @Nullable WatchStream stream;
@@ -30,12 +30,12 @@ final class Watching implements Watch {
     private boolean progressAsked;
     private boolean ended;
 
-    Watching(WatchPlan plan, WatchListener listener, WatchStreams streams) {
+    ResumableWatch(WatchPlan plan, WatchListener listener, WatchStreams streams) {
         this.plan = plan;
         this.listener = listener;
         this.streams = streams;
         this.position = new WatchPosition(plan.create(), plan.deliversFragments());
-        this.delivery = new Delivery(streams.executorFor(plan.chosenExecutor()), streams::giveBack, this::broken);
+        this.delivery = new ListenerQueue(streams.executorFor(plan.chosenExecutor()), streams::returnCredit, this::broken);
     }
 
     /** Whether this watch has ever blocked a shared stream, and therefore gets a dedicated one. */
@@ -85,13 +85,13 @@ final class Watching implements Watch {
     }
 
     /** Moves from the shared stream that this watch blocks to a dedicated one. */
-    void moveAway() {
+    void moveToDedicatedStream() {
         slow = true;
-        moveOn();
+        moveToOtherStream();
     }
 
     /** Moves to another stream without notifying the listener. */
-    void moveOn() {
+    void moveToOtherStream() {
         WatchStream held = stream;
         stream = null;
         if (held != null) {
@@ -106,12 +106,12 @@ final class Watching implements Watch {
         try {
             call = call(response, from);
         } catch (WatchPosition.RevisionTooLarge e) {
-            from.giveBack();
+            from.returnCredit();
             end(new StoreException(ErrorCode.RESULT_TOO_LARGE, String.valueOf(e.getMessage())), false);
             return;
         }
         if (call == null) {
-            from.giveBack();
+            from.returnCredit();
         } else {
             delivery.add(call, from);
         }
@@ -120,7 +120,7 @@ final class Watching implements Watch {
     /** The listener call for a response; null if there is none. */
     private @Nullable Runnable call(WatchResponse response, WatchStream from) throws WatchPosition.RevisionTooLarge {
         if (response.hasCanceled()) {
-            from.forget(watchId);
+            from.remove(watchId);
             stream = null;
             canceled(response.getCanceled(), from);
             streams.closeIfEmpty(from);

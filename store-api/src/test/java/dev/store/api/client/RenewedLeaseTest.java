@@ -6,7 +6,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Tests the renewal interval of a lease. */
-class KeptLeaseTest {
+class RenewedLeaseTest {
     @Test
     void aLeaseIsRenewedAfterAThirdOfItsTimeButAtLeastTwiceAMinute() {
         assertThat(interval(Duration.ofSeconds(15))).isEqualTo(Duration.ofSeconds(5));
@@ -14,6 +14,6 @@ class KeptLeaseTest {
     }
 
     private static Duration interval(Duration ttl) {
-        return Duration.ofNanos(KeptLease.intervalNanos(ttl.toNanos()));
+        return Duration.ofNanos(RenewedLease.intervalNanos(ttl.toNanos()));
     }
 }

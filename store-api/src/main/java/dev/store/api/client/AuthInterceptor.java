@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
  * A gRPC interceptor that adds the client's bearer token to every call and stream. If a member rejects the token and a
  * newer one is available, it reports NOT_READY instead, so that the normal retry logic sends the call again.
  */
-final class Proving implements ClientInterceptor {
+final class AuthInterceptor implements ClientInterceptor {
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-    private final Proof proof;
+    private final TokenSource tokenSource;
 
-    Proving(Proof proof) {
-        this.proof = proof;
+    AuthInterceptor(TokenSource tokenSource) {
+        this.tokenSource = tokenSource;
     }
 
     @Override
@@ -37,7 +37,7 @@ final class Proving implements ClientInterceptor {
         if (method.getFullMethodName().equals(AccessGrpc.getLoginMethod().getFullMethodName())) {
             return next.newCall(method, options);
         }
-        Sent sent = new Sent();
+        TokenCredentials sent = new TokenCredentials();
         return new SimpleForwardingClientCall<>(next.newCall(method, options.withCallCredentials(sent))) {
             @Override
             public void start(Listener<R> listener, Metadata headers) {
@@ -65,12 +65,12 @@ final class Proving implements ClientInterceptor {
     }
 
     /** The credentials of one call, which remember the token that was sent. */
-    private final class Sent extends CallCredentials {
+    private final class TokenCredentials extends CallCredentials {
         private volatile @Nullable String token;
 
         @Override
         public void applyRequestMetadata(RequestInfo call, Executor executor, MetadataApplier applier) {
-            proof.give(new Proof.Taker() {
+            tokenSource.fetch(new TokenSource.Callback() {
                 @Override
                 public void token(String given) {
                     token = given;
@@ -80,7 +80,7 @@ final class Proving implements ClientInterceptor {
                 }
 
                 @Override
-                public void none(StoreException why) {
+                public void failed(StoreException why) {
                     applier.fail(Status.fromCode(why.code().grpcCode())
                             .withDescription(why.getMessage())
                             .withCause(why));
@@ -90,7 +90,7 @@ final class Proving implements ClientInterceptor {
 
         private boolean canBeReplaced() {
             String refused = token;
-            return refused != null && proof.replaces(refused);
+            return refused != null && tokenSource.canReplace(refused);
         }
     }
 }

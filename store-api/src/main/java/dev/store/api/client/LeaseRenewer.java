@@ -24,27 +24,27 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All code runs in one synchronization context, without locks or blocking.
  */
-final class KeepAlives {
+final class LeaseRenewer {
     private static final Backoff BACKOFF = new Backoff(50_000_000L, 1_000_000_000L);
-    private static final long SHORTEST_PATIENCE_NANOS = 300_000_000L;
-    private static final long LONGEST_PATIENCE_NANOS = 5_000_000_000L;
+    private static final long MIN_HEDGE_DELAY_NANOS = 300_000_000L;
+    private static final long MAX_HEDGE_DELAY_NANOS = 5_000_000_000L;
     /** Maximum number of members that are tried within a third of the TTL, and of streams that are open at once. */
     private static final int MEMBERS_IN_TURN = 4;
 
     /** One keepalive message in flight, with its lease handles by id. */
-    private record Batch(KeepAliveStream on, Map<Long, List<KeptLease>> leases, long sentNanos) {}
+    private record Batch(KeepAliveStream on, Map<Long, List<RenewedLease>> leases, long sentNanos) {}
 
-    private final Connection connection;
+    private final ClientContext connection;
     private final SynchronizationContext context;
-    private final Set<KeptLease> kept = new LinkedHashSet<>();
-    private final List<Batch> underWay = new ArrayList<>();
+    private final Set<RenewedLease> kept = new LinkedHashSet<>();
+    private final List<Batch> inFlight = new ArrayList<>();
     private @Nullable KeepAliveStream stream;
     /** Streams that did not respond in time, but still may. */
     private final List<KeepAliveStream> slow = new ArrayList<>();
 
     private @Nullable Endpoint failed;
     /** Jitter factor of the hedging delay, so that the clients of a failed member do not all fail over at once. */
-    private double share = nextShare();
+    private double jitter = nextJitter();
 
     private @Nullable StoreException lastFailure;
     private Timer.@Nullable Task wake;
@@ -53,7 +53,7 @@ final class KeepAlives {
     private int failures;
     private boolean closed;
 
-    KeepAlives(Connection connection) {
+    LeaseRenewer(ClientContext connection) {
         this.connection = connection;
         this.context = new SynchronizationContext((thread, failure) -> loseAll(GrpcErrors.fromGrpc(failure)));
     }
@@ -62,7 +62,7 @@ final class KeepAlives {
         return context;
     }
 
-    void add(KeptLease lease) {
+    void add(RenewedLease lease) {
         context.execute(() -> {
             if (closed) {
                 lease.lose(closedError());
@@ -73,7 +73,7 @@ final class KeepAlives {
         });
     }
 
-    void remove(KeptLease lease) {
+    void remove(RenewedLease lease) {
         context.execute(() -> {
             if (kept.remove(lease)) {
                 tick();
@@ -90,8 +90,8 @@ final class KeepAlives {
             wake = null;
         }
         long now = System.nanoTime();
-        for (KeptLease lease : new ArrayList<>(kept)) {
-            if (lease.endsNanos() - now <= 0) {
+        for (RenewedLease lease : new ArrayList<>(kept)) {
+            if (lease.expiresNanos() - now <= 0) {
                 kept.remove(lease);
                 lease.lose(notAcknowledged(lease));
             }
@@ -102,8 +102,8 @@ final class KeepAlives {
         }
         KeepAliveStream open = stream;
         Batch oldest = open == null ? null : oldestOn(open);
-        if (open != null && oldest != null && now - oldest.sentNanos() > patienceNanos()) {
-            leaveBehind(open);
+        if (open != null && oldest != null && now - oldest.sentNanos() > hedgeDelayNanos()) {
+            hedge(open);
             return;
         }
         if (!paused || pausedUntilNanos - now <= 0) {
@@ -114,7 +114,7 @@ final class KeepAlives {
     }
 
     private @Nullable Batch oldestOn(KeepAliveStream open) {
-        for (Batch batch : underWay) {
+        for (Batch batch : inFlight) {
             if (batch.on() == open) {
                 return batch;
             }
@@ -126,10 +126,10 @@ final class KeepAlives {
      * Hedges an unresponsive stream by also trying another member. If there is only one member, opens a new stream to
      * it.
      */
-    private void leaveBehind(KeepAliveStream hung) {
+    private void hedge(KeepAliveStream hung) {
         StoreException cause = new StoreException(
                 ErrorCode.DEADLINE_EXCEEDED,
-                hung.endpoint().address() + ": no response to a keepalive within " + patienceNanos() / 1_000_000
+                hung.endpoint().address() + ": no response to a keepalive within " + hedgeDelayNanos() / 1_000_000
                         + " ms");
         if (connection.endpoints().size() == 1) {
             hung.close();
@@ -145,27 +145,27 @@ final class KeepAlives {
     }
 
     private void closeSlow(KeepAliveStream late) {
-        underWay.removeIf(batch -> batch.on() == late);
+        inFlight.removeIf(batch -> batch.on() == late);
         late.close();
     }
 
     private void renew(long now) {
         boolean due = false;
-        for (KeptLease lease : kept) {
+        for (RenewedLease lease : kept) {
             due |= lease.dueNanos() - now <= 0;
         }
         if (!due) {
             return;
         }
-        Map<String, Map<Long, List<KeptLease>>> byNamespace = new LinkedHashMap<>();
-        for (KeptLease lease : kept) {
+        Map<String, Map<Long, List<RenewedLease>>> byNamespace = new LinkedHashMap<>();
+        for (RenewedLease lease : kept) {
             if (lease.dueNanos() - now <= lease.slackNanos()) {
                 byNamespace
                         .computeIfAbsent(lease.namespace(), namespace -> new LinkedHashMap<>())
                         .computeIfAbsent(lease.id(), id -> new ArrayList<>(1))
                         .add(lease);
                 // Retry at this time if no response arrives.
-                lease.due(now + Math.max(SHORTEST_PATIENCE_NANOS, KeptLease.intervalNanos(lease.ttlNanos())));
+                lease.due(now + Math.max(MIN_HEDGE_DELAY_NANOS, RenewedLease.intervalNanos(lease.ttlNanos())));
             }
         }
         if (stream == null) {
@@ -173,7 +173,7 @@ final class KeepAlives {
             stream = opened;
             opened.open();
         }
-        for (Map.Entry<String, Map<Long, List<KeptLease>>> entry : byNamespace.entrySet()) {
+        for (Map.Entry<String, Map<Long, List<RenewedLease>>> entry : byNamespace.entrySet()) {
             send(entry.getKey(), entry.getValue(), now);
         }
     }
@@ -189,9 +189,9 @@ final class KeepAlives {
         return asked.size() < endpoints.size() ? endpoints.pickOther(asked) : endpoints.pick(failed);
     }
 
-    private void send(String namespace, Map<Long, List<KeptLease>> leases, long now) {
-        Map<Long, List<KeptLease>> part = new LinkedHashMap<>();
-        for (Map.Entry<Long, List<KeptLease>> lease : leases.entrySet()) {
+    private void send(String namespace, Map<Long, List<RenewedLease>> leases, long now) {
+        Map<Long, List<RenewedLease>> part = new LinkedHashMap<>();
+        for (Map.Entry<Long, List<RenewedLease>> lease : leases.entrySet()) {
             part.put(lease.getKey(), lease.getValue());
             if (part.size() == Limits.KEEPALIVE_LEASES) {
                 sendPart(namespace, part, now);
@@ -203,10 +203,10 @@ final class KeepAlives {
         }
     }
 
-    private void sendPart(String namespace, Map<Long, List<KeptLease>> part, long now) {
+    private void sendPart(String namespace, Map<Long, List<RenewedLease>> part, long now) {
         KeepAliveStream open = stream;
         if (open != null) {
-            underWay.add(new Batch(open, part, now));
+            inFlight.add(new Batch(open, part, now));
             open.send(LeaseKeepAliveRequest.newBuilder()
                     .setNamespace(namespace)
                     .addAllLeaseIds(part.keySet())
@@ -216,9 +216,9 @@ final class KeepAlives {
 
     /** The time of the next tick. */
     private long nextNanos(long now) {
-        long next = now + LONGEST_PATIENCE_NANOS;
-        for (KeptLease lease : kept) {
-            next = earlier(next, lease.endsNanos());
+        long next = now + MAX_HEDGE_DELAY_NANOS;
+        for (RenewedLease lease : kept) {
+            next = earlier(next, lease.expiresNanos());
             if (!paused) {
                 next = earlier(next, lease.dueNanos());
             }
@@ -229,7 +229,7 @@ final class KeepAlives {
         KeepAliveStream open = stream;
         Batch oldest = open == null ? null : oldestOn(open);
         if (oldest != null) {
-            next = earlier(next, oldest.sentNanos() + patienceNanos());
+            next = earlier(next, oldest.sentNanos() + hedgeDelayNanos());
         }
         // Slightly later, because the timer uses a different clock.
         return next + 1_000_000L;
@@ -239,7 +239,7 @@ final class KeepAlives {
         return a - b < 0 ? a : b;
     }
 
-    private static double nextShare() {
+    private static double nextJitter() {
         return 0.75 + ThreadLocalRandom.current().nextDouble() / 2;
     }
 
@@ -247,27 +247,27 @@ final class KeepAlives {
      * The hedging delay. All members are tried within a third of the shortest TTL, which leaves each of them time to
      * respond late.
      */
-    private long patienceNanos() {
+    private long hedgeDelayNanos() {
         int members = Math.min(MEMBERS_IN_TURN, connection.endpoints().size());
         return members == 1
                 ? thirdOfTtlNanos()
-                : Math.max(SHORTEST_PATIENCE_NANOS, (long) (thirdOfTtlNanos() * share / members));
+                : Math.max(MIN_HEDGE_DELAY_NANOS, (long) (thirdOfTtlNanos() * jitter / members));
     }
 
     private long thirdOfTtlNanos() {
-        long patience = LONGEST_PATIENCE_NANOS;
-        for (KeptLease lease : kept) {
+        long timeout = MAX_HEDGE_DELAY_NANOS;
+        for (RenewedLease lease : kept) {
             if (lease.ttlNanos() > 0) {
-                patience = Math.min(patience, lease.ttlNanos() / 3);
+                timeout = Math.min(timeout, lease.ttlNanos() / 3);
             }
         }
-        return Math.max(SHORTEST_PATIENCE_NANOS, patience);
+        return Math.max(MIN_HEDGE_DELAY_NANOS, timeout);
     }
 
-    void answered(KeepAliveStream from, LeaseKeepAliveResponse response) {
+    void onResponse(KeepAliveStream from, LeaseKeepAliveResponse response) {
         Batch batch = null;
-        for (Batch candidate : underWay) {
-            if (candidate.on() == from && answers(response, candidate)) {
+        for (Batch candidate : inFlight) {
+            if (candidate.on() == from && matchesBatch(response, candidate)) {
                 batch = candidate;
                 break;
             }
@@ -275,7 +275,7 @@ final class KeepAlives {
         if (batch == null) {
             return; // An unsolicited response must not extend any lease.
         }
-        underWay.remove(batch);
+        inFlight.remove(batch);
         failures = 0;
         failed = null;
         lastFailure = null;
@@ -292,7 +292,7 @@ final class KeepAlives {
             }
         }
         for (LeaseKeepAliveResult result : response.getResultsList()) {
-            for (KeptLease lease : batch.leases().getOrDefault(result.getLeaseId(), List.of())) {
+            for (RenewedLease lease : batch.leases().getOrDefault(result.getLeaseId(), List.of())) {
                 if (!kept.contains(lease)) {
                     continue;
                 }
@@ -300,14 +300,14 @@ final class KeepAlives {
                     lease.renewed(result.getTtlMs() * 1_000_000L, batch.sentNanos());
                 } else {
                     kept.remove(lease);
-                    lease.lose(result.getDenied() ? KeptLease.denied(lease.id()) : KeptLease.notFound(lease.id()));
+                    lease.lose(result.getDenied() ? RenewedLease.denied(lease.id()) : RenewedLease.notFound(lease.id()));
                 }
             }
         }
         tick();
     }
 
-    private static boolean answers(LeaseKeepAliveResponse response, Batch batch) {
+    private static boolean matchesBatch(LeaseKeepAliveResponse response, Batch batch) {
         if (response.getResultsCount() != batch.leases().size()) {
             return false;
         }
@@ -322,21 +322,21 @@ final class KeepAlives {
 
     void ended(KeepAliveStream from, StoreException cause) {
         if (slow.remove(from)) {
-            underWay.removeIf(batch -> batch.on() == from);
+            inFlight.removeIf(batch -> batch.on() == from);
         } else if (from == stream) {
             if (cause.code() == ErrorCode.PERMISSION_DENIED) {
                 sendLast(oldestOn(from));
             }
             lost(from, cause);
-            underWay.removeIf(batch -> batch.on() == from);
+            inFlight.removeIf(batch -> batch.on() == from);
         }
     }
 
     /** A denied message closes the stream, so from now on the messages of other namespaces go ahead of it. */
     private void sendLast(@Nullable Batch denied) {
         if (denied != null) {
-            for (List<KeptLease> leases : denied.leases().values()) {
-                for (KeptLease lease : leases) {
+            for (List<RenewedLease> leases : denied.leases().values()) {
+                for (RenewedLease lease : leases) {
                     if (kept.remove(lease)) {
                         kept.add(lease);
                     }
@@ -348,11 +348,11 @@ final class KeepAlives {
     /** Makes the renewals in flight on a failed stream due again, so that they are sent to another member. */
     private void lost(KeepAliveStream from, StoreException cause) {
         stream = null;
-        share = nextShare();
+        jitter = nextJitter();
         long now = System.nanoTime();
-        for (Batch batch : underWay) {
+        for (Batch batch : inFlight) {
             if (batch.on() == from) {
-                for (List<KeptLease> leases : batch.leases().values()) {
+                for (List<RenewedLease> leases : batch.leases().values()) {
                     leases.forEach(lease -> lease.due(now));
                 }
             }
@@ -368,7 +368,7 @@ final class KeepAlives {
         tick();
     }
 
-    private StoreException notAcknowledged(KeptLease lease) {
+    private StoreException notAcknowledged(RenewedLease lease) {
         StoreException failure = lastFailure;
         return new StoreException(
                 failure == null ? ErrorCode.DEADLINE_EXCEEDED : failure.code(),
@@ -379,7 +379,7 @@ final class KeepAlives {
     private void closeStream() {
         KeepAliveStream open = stream;
         stream = null;
-        underWay.clear();
+        inFlight.clear();
         if (open != null) {
             open.close();
         }
@@ -388,7 +388,7 @@ final class KeepAlives {
     }
 
     private void loseAll(StoreException cause) {
-        for (KeptLease lease : new ArrayList<>(kept)) {
+        for (RenewedLease lease : new ArrayList<>(kept)) {
             kept.remove(lease);
             lease.lose(cause);
         }

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * A token source that logs in with a password. It logs in when the first call needs a token, during the last fifth of a
  * token's lifetime, and when a member rejects a token before it expires. Concurrent calls share one login request.
  */
-final class Login implements Proof {
+final class LoginTokenSource implements TokenSource {
     /** If a token younger than this is rejected, a new one would be rejected too. */
-    private static final long YOUNG_NANOS = 1_000_000_000L;
+    private static final long MIN_TOKEN_AGE_NANOS = 1_000_000_000L;
 
     /** How long a failed login is cached, so that a thousand calls do not try a wrong password a thousand times. */
     private static final long REFUSAL_NANOS = 1_000_000_000L;
@@ -27,8 +27,8 @@ final class Login implements Proof {
     private final Supplier<CompletableFuture<LoginResponse>> exchange;
     private final LongSupplier nanoClock;
     private final LongSupplier wallClock;
-    private final List<Taker> waiting = new ArrayList<>();
-    private boolean underWay;
+    private final List<Callback> waiting = new ArrayList<>();
+    private boolean inFlight;
     private @Nullable String token;
     private long gotNanos;
     private long renewNanos;
@@ -41,14 +41,14 @@ final class Login implements Proof {
      *
      * @param exchange sends the login request to a member
      */
-    Login(Supplier<CompletableFuture<LoginResponse>> exchange, LongSupplier nanoClock, LongSupplier wallClock) {
+    LoginTokenSource(Supplier<CompletableFuture<LoginResponse>> exchange, LongSupplier nanoClock, LongSupplier wallClock) {
         this.exchange = exchange;
         this.nanoClock = nanoClock;
         this.wallClock = wallClock;
     }
 
     @Override
-    public void give(Taker taker) {
+    public void fetch(Callback taker) {
         String known;
         StoreException no = null;
         boolean begins = false;
@@ -58,8 +58,8 @@ final class Login implements Proof {
             if (refusal != null && refusalEndsNanos - now > 0) {
                 no = refusal;
             } else if (known == null || renewNanos - now <= 0) {
-                begins = !underWay;
-                underWay = true;
+                begins = !inFlight;
+                inFlight = true;
             }
             if (known == null && no == null) {
                 waiting.add(taker);
@@ -68,18 +68,18 @@ final class Login implements Proof {
         if (known != null) {
             taker.token(known);
         } else if (no != null) {
-            taker.none(no);
+            taker.failed(no);
         }
         if (begins) {
-            var unused = exchange.get().whenComplete(this::answered);
+            var unused = exchange.get().whenComplete(this::onResponse);
         }
     }
 
-    private void answered(@Nullable LoginResponse response, @Nullable Throwable failure) {
+    private void onResponse(@Nullable LoginResponse response, @Nullable Throwable failure) {
         StoreException no = failure == null ? null : GrpcErrors.fromGrpc(failure);
-        List<Taker> told;
+        List<Callback> told;
         synchronized (this) {
-            underWay = false;
+            inFlight = false;
             told = List.copyOf(waiting);
             waiting.clear();
             long now = nanoClock.getAsLong();
@@ -90,11 +90,11 @@ final class Login implements Proof {
                 refusalEndsNanos = now + pauseNanos(no);
             }
         }
-        for (Taker taker : told) {
+        for (Callback taker : told) {
             if (response != null) {
                 taker.token(response.getToken());
             } else if (no != null) {
-                taker.none(no);
+                taker.failed(no);
             }
         }
     }
@@ -125,11 +125,11 @@ final class Login implements Proof {
     }
 
     @Override
-    public synchronized boolean replaces(String refused) {
+    public synchronized boolean canReplace(String refused) {
         if (!refused.equals(token)) {
             return true;
         }
-        if (nanoClock.getAsLong() - gotNanos < YOUNG_NANOS) {
+        if (nanoClock.getAsLong() - gotNanos < MIN_TOKEN_AGE_NANOS) {
             return false;
         }
         token = null;

@@ -11,8 +11,8 @@ import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 /** Tests that sequence numbers are assigned in order, and stay within the members' deduplication window. */
-class OperationsTest {
-    private static final class Mutation implements Operations.Waiter {
+class OperationSequencerTest {
+    private static final class Mutation implements OperationSequencer.Waiter {
         private final List<OperationId> numbers = new ArrayList<>();
         private boolean refused;
 
@@ -31,7 +31,7 @@ class OperationsTest {
         }
     }
 
-    private final Operations operations = new Operations(7, 4);
+    private final OperationSequencer operations = new OperationSequencer(7, 4);
 
     private Mutation begin() {
         Mutation mutation = new Mutation();
@@ -40,7 +40,7 @@ class OperationsTest {
     }
 
     @Test
-    void numbersStartAtOneAndSayWhichAnswersAreNotNeededAnyMore() {
+    void sequenceNumbersStartAtOneAndAcknowledgeFinishedWrites() {
         Mutation first = begin();
         Mutation second = begin();
         operations.end(first.number());
@@ -54,7 +54,7 @@ class OperationsTest {
     }
 
     @Test
-    void anOldOneUnderWayHoldsUpNewOnesWhenTheWindowIsFull() {
+    void anOldWriteInFlightBlocksNewOnesWhenTheWindowIsFull() {
         Mutation oldest = begin();
         for (int i = 0; i < 3; i++) {
             operations.end(begin().number());
@@ -78,7 +78,7 @@ class OperationsTest {
     }
 
     @Test
-    void oneThatIsWithdrawnGetsNoNumber() {
+    void aWithdrawnWriteGetsNoSequenceNumber() {
         Mutation first = begin();
         for (int i = 0; i < 3; i++) {
             begin();
@@ -95,7 +95,7 @@ class OperationsTest {
     }
 
     @Test
-    void thoseThatWaitAreRefusedWhenTheClientIsClosed() {
+    void queuedWritesFailWhenTheClientIsClosed() {
         for (int i = 0; i < 4; i++) {
             begin();
         }
@@ -111,15 +111,15 @@ class OperationsTest {
     void theWindowIsNeverExceededAndEveryNumberIsGivenOnce(@ForAll long seed) {
         Random random = new Random(seed);
         int window = 1 + random.nextInt(16);
-        Operations numbers = new Operations(1, window);
-        List<OperationId> underWay = new ArrayList<>();
+        OperationSequencer numbers = new OperationSequencer(1, window);
+        List<OperationId> inFlight = new ArrayList<>();
         long[] last = {0};
-        class Mutating implements Operations.Waiter {
+        class Mutating implements OperationSequencer.Waiter {
             @Override
             public void numbered(OperationId operation) {
                 assertThat(operation.getSequence()).isEqualTo(++last[0]);
-                underWay.add(operation);
-                long oldest = underWay.stream()
+                inFlight.add(operation);
+                long oldest = inFlight.stream()
                         .mapToLong(OperationId::getSequence)
                         .min()
                         .orElseThrow();
@@ -134,10 +134,10 @@ class OperationsTest {
         }
 
         for (int i = 0; i < 500; i++) {
-            if (random.nextBoolean() || underWay.isEmpty()) {
+            if (random.nextBoolean() || inFlight.isEmpty()) {
                 numbers.begin(new Mutating());
             } else {
-                numbers.end(underWay.remove(random.nextInt(underWay.size())));
+                numbers.end(inFlight.remove(random.nextInt(inFlight.size())));
             }
         }
     }

@@ -25,13 +25,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that every call and stream is authenticated, and continues when its token expires. */
 @Timeout(60)
-class LoginTest {
+class LoginTokenSourceTest {
     private static final long SECOND = 1_000_000_000L;
 
     @TempDir
-    Path folder;
+    Path directory;
 
-    private final FakeGuard guard = new FakeGuard();
+    private final FakeAuthenticator guard = new FakeAuthenticator();
     private FakeMember member;
 
     @BeforeEach
@@ -65,7 +65,7 @@ class LoginTest {
     }
 
     @Test
-    void aRefusedTokenIsToldAndNotShown() {
+    void aRejectedTokenIsReportedButNotPrinted() {
         try (StoreClient client = builder().token("very-secret").build()) {
             StoreException error =
                     GrpcErrors.fromGrpc(catchThrowable(client.kv().put("k", "v")::join));
@@ -83,7 +83,7 @@ class LoginTest {
     @Test
     void aTokenInAFileIsReadAgainWhenItIsRefused() throws IOException {
         guard.tokens.add("second");
-        Path file = Files.writeString(folder.resolve("token"), "first\n");
+        Path file = Files.writeString(directory.resolve("token"), "first\n");
         try (StoreClient client = builder().tokenFile(file).build()) {
             Files.writeString(file, "second\n");
 
@@ -92,8 +92,8 @@ class LoginTest {
     }
 
     @Test
-    void callsThatComeTogetherLogInOnce() {
-        try (StoreClient client = builder().login("alice", FakeGuard.PASSWORD).build()) {
+    void concurrentCallsShareOneLogin() {
+        try (StoreClient client = builder().login("alice", FakeAuthenticator.PASSWORD).build()) {
             List<CompletableFuture<PutAnswer>> puts = new ArrayList<>();
             for (int i = 0; i < 50; i++) {
                 puts.add(client.kv().put("k" + i, "v"));
@@ -104,7 +104,7 @@ class LoginTest {
     }
 
     @Test
-    void aWrongPasswordIsToldAndNotTriedByEachCall() {
+    void aWrongPasswordIsReportedAndNotTriedByEachCall() {
         try (StoreClient client = builder().login("alice", "wrong horse").build()) {
             for (int i = 0; i < 20; i++) {
                 StoreException error =
@@ -117,10 +117,10 @@ class LoginTest {
     }
 
     @Test
-    void aTokenThatIsRefusedBeforeItsTimeIsExchangedAndTheCallGoesOn() {
+    void aTokenRejectedBeforeExpiryIsReplacedAndTheCallRetried() {
         AtomicLong now = new AtomicLong();
         AtomicLong number = new AtomicLong();
-        Login login = new Login(
+        LoginTokenSource login = new LoginTokenSource(
                 () -> CompletableFuture.completedFuture(LoginResponse.newBuilder()
                         .setToken("t" + number.incrementAndGet())
                         .setExpiresAtMs(100_000)
@@ -129,19 +129,19 @@ class LoginTest {
                 () -> 0);
 
         assertThat(token(login)).isEqualTo("t1");
-        assertThat(login.replaces("t1")).as("just got").isFalse();
+        assertThat(login.canReplace("t1")).as("just got").isFalse();
         now.addAndGet(2 * SECOND);
-        assertThat(login.replaces("t1")).isTrue();
+        assertThat(login.canReplace("t1")).isTrue();
         assertThat(token(login)).isEqualTo("t2");
-        assertThat(login.replaces("t1")).as("an old one").isTrue();
+        assertThat(login.canReplace("t1")).as("an old one").isTrue();
         assertThat(token(login)).isEqualTo("t2");
     }
 
     @Test
-    void aTokenIsRenewedWhileItStillCountsAndAwaitedWhenItDoesNot() {
+    void aValidTokenIsRenewedInTheBackgroundAndAnExpiredOneBlocksCalls() {
         AtomicLong now = new AtomicLong();
         List<CompletableFuture<LoginResponse>> exchanges = new ArrayList<>();
-        Login login = new Login(
+        LoginTokenSource login = new LoginTokenSource(
                 () -> {
                     exchanges.add(new CompletableFuture<>());
                     return exchanges.get(exchanges.size() - 1);
@@ -150,7 +150,7 @@ class LoginTest {
                 () -> 0);
         List<String> got = new ArrayList<>();
 
-        login.give(into(got));
+        login.fetch(into(got));
         assertThat(got).isEmpty();
         exchanges
                 .get(0)
@@ -159,42 +159,42 @@ class LoginTest {
                         .setExpiresAtMs(100_000)
                         .build());
         now.set(79 * SECOND);
-        login.give(into(got));
+        login.fetch(into(got));
         assertThat(exchanges).hasSize(1);
         now.set(81 * SECOND);
-        login.give(into(got));
-        login.give(into(got));
+        login.fetch(into(got));
+        login.fetch(into(got));
         assertThat(exchanges).hasSize(2);
         assertThat(got).containsExactly("t1", "t1", "t1", "t1");
         now.set(101 * SECOND);
-        login.give(into(got));
+        login.fetch(into(got));
         assertThat(got).hasSize(4);
         exchanges.get(1).complete(LoginResponse.newBuilder().setToken("t2").build());
         assertThat(got).last().isEqualTo("t2");
     }
 
-    private static String token(Login login) {
+    private static String token(LoginTokenSource login) {
         List<String> got = new ArrayList<>();
-        login.give(into(got));
+        login.fetch(into(got));
         return got.get(0);
     }
 
-    private static Proof.Taker into(List<String> got) {
-        return new Proof.Taker() {
+    private static TokenSource.Callback into(List<String> got) {
+        return new TokenSource.Callback() {
             @Override
             public void token(String token) {
                 got.add(token);
             }
 
             @Override
-            public void none(StoreException why) {
+            public void failed(StoreException why) {
                 got.add(why.code().name());
             }
         };
     }
 
     @Test
-    void aWatchThatNeverWasAllowedEnds() {
+    void aWatchThatNeverAuthenticatedIsClosed() {
         try (StoreClient client = builder().token("unknown").build()) {
             Watch watch = client.watch().keys(Keys.all()).start(events -> {});
 
@@ -205,7 +205,7 @@ class LoginTest {
 
     @Test
     void aStreamThatIsRefusedAtFirstGoesOnWithAnotherToken() throws IOException {
-        Path file = Files.writeString(folder.resolve("token"), "first");
+        Path file = Files.writeString(directory.resolve("token"), "first");
         guard.tokens.add("second");
         try (StoreClient client = builder().tokenFile(file).build()) {
             Files.writeString(file, "second");

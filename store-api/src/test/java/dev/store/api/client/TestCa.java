@@ -13,13 +13,13 @@ import java.time.Duration;
 import java.time.Instant;
 
 /** A test CA in a directory, which issues certificate files. */
-final class Certificates {
-    private final Path folder;
+final class TestCa {
+    private final Path directory;
     private final X509Bundle authority;
     final Path ca;
 
-    Certificates(Path folder, String name) throws Exception {
-        this.folder = folder;
+    TestCa(Path directory, String name) throws Exception {
+        this.directory = directory;
         this.authority = new CertificateBuilder()
                 .ecp256()
                 .subject("CN=" + name)
@@ -45,7 +45,7 @@ final class Certificates {
     }
 
     Path write(String file, String text) throws IOException {
-        return Files.writeString(folder.resolve(file), text);
+        return Files.writeString(directory.resolve(file), text);
     }
 
     Path certificate(X509Bundle issued, String name) throws IOException {

@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  * Converts the status of a failed gRPC call to a {@link StoreException}, taking into account whether the request was
  * ever sent.
  */
-final class Failures {
+final class StatusTranslator {
     private static final Metadata.Key<byte[]> DETAILS =
             Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
     /** As in "deadline exceeded after 0.691320917s". */
     private static final Pattern SECONDS = Pattern.compile("after (\\d+(?:\\.\\d{1,3})?)\\d*s");
 
-    private Failures() {}
+    private StatusTranslator() {}
 
     /**
      * Returns the error of a call that closed with {@code status}.
@@ -59,14 +59,14 @@ final class Failures {
                 code,
                 endpoint.address()
                         + (status.getCode() == Status.Code.DEADLINE_EXCEEDED
-                                ? timeIsOver(error.getMessage(), remote != null)
+                                ? timeoutMessage(error.getMessage(), remote != null)
                                 : ": " + said(error, status.getCause())),
                 error.details(),
                 status.getCause());
     }
 
     /** Shortens gRPC's verbose deadline message. */
-    private static String timeIsOver(@Nullable String said, boolean connected) {
+    private static String timeoutMessage(@Nullable String said, boolean connected) {
         Matcher time = SECONDS.matcher(String.valueOf(said));
         return (connected ? " did not respond" : " could not be reached")
                 + (time.find() ? " within " + time.group(1) + " s" : " in time");

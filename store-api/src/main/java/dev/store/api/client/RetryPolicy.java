@@ -3,7 +3,7 @@ package dev.store.api.client;
 import dev.store.api.error.ErrorCode;
 
 /** The retry policy of a call: which errors may be followed by another attempt. */
-enum Retry {
+enum RetryPolicy {
     /** For reads and other idempotent calls: retries every retryable error. */
     READ,
     /**
