@@ -37,14 +37,14 @@ final class ConfigCache {
 
     private static final AtomicInteger WRITERS = new AtomicInteger();
 
-    private final Path folder;
+    private final Path directory;
     private final CacheMarkers markers;
     /** A unique suffix for temporary files, so that instances that share a directory do not mix their writes. */
     private final String partSuffix = "." + ProcessHandle.current().pid() + "-" + WRITERS.incrementAndGet() + ".part";
 
-    ConfigCache(Path folder, String namespace) {
-        this.folder = folder.resolve(namespace.isEmpty() ? "default" : namespace);
-        this.markers = new CacheMarkers(this.folder);
+    ConfigCache(Path directory, String namespace) {
+        this.directory = directory.resolve(namespace.isEmpty() ? "default" : namespace);
+        this.markers = new CacheMarkers(this.directory);
     }
 
     /** Records that a first run has begun to write, so that its files do not count as complete. */
@@ -83,9 +83,9 @@ final class ConfigCache {
         if (present != null && present.toProto().equals(version.toProto())) {
             return;
         }
-        if (present != null && isNamesake(present.name(), version.name())) {
+        if (present != null && differsOnlyInCase(present.name(), version.name())) {
             throw new UncheckedIOException(
-                    "cannot cache " + version.name() + " in " + folder,
+                    "cannot cache " + version.name() + " in " + directory,
                     new IOException(
                             "its file is that of " + present.name() + " (expected: a case-sensitive file system)"));
         }
@@ -108,24 +108,24 @@ final class ConfigCache {
             }
             Files.move(part, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot cache " + version.name() + " in " + folder, e);
+            throw new UncheckedIOException("cannot cache " + version.name() + " in " + directory, e);
         }
     }
 
     /** Whether two entries share a file on a case-insensitive file system, as on macOS and Windows. */
-    private static boolean isNamesake(ConfigName one, ConfigName other) {
+    private static boolean differsOnlyInCase(ConfigName one, ConfigName other) {
         return !one.equals(other) && one.toString().equalsIgnoreCase(other.toString());
     }
 
     void remove(ConfigName name) {
         ConfigVersion present = readable(file(name));
-        if (present != null && isNamesake(present.name(), name)) {
+        if (present != null && differsOnlyInCase(present.name(), name)) {
             return;
         }
         try {
             Files.deleteIfExists(file(name));
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot remove " + name + " from " + folder, e);
+            throw new UncheckedIOException("cannot remove " + name + " from " + directory, e);
         }
     }
 
@@ -144,7 +144,7 @@ final class ConfigCache {
     /** The cache files, sorted. Another instance may write and remove files concurrently. */
     private List<Path> files() {
         List<Path> files = new ArrayList<>();
-        for (Path group : listed(folder)) {
+        for (Path group : listed(directory)) {
             for (Path file : listed(group)) {
                 String name = file.getFileName().toString();
                 if (name.endsWith(SUFFIX) && name.length() > SUFFIX.length()) {
@@ -182,7 +182,7 @@ final class ConfigCache {
         return files().stream()
                 .map(file -> {
                     String name = file.getFileName().toString();
-                    return ConfigName.of(folder.relativize(file).getName(0) + "/"
+                    return ConfigName.of(directory.relativize(file).getName(0) + "/"
                             + name.substring(0, name.length() - SUFFIX.length()));
                 })
                 .toList();
@@ -217,7 +217,7 @@ final class ConfigCache {
     }
 
     private Path file(ConfigName name) {
-        return folder.resolve(name.group()).resolve(name.name() + SUFFIX);
+        return directory.resolve(name.group()).resolve(name.name() + SUFFIX);
     }
 
     private static byte[] sha256(byte[] bytes) {

@@ -296,8 +296,8 @@ public final class ConfigClient {
      * Completes once every subscriber of an entry runs its target version. On timeout, fails with DEADLINE_EXCEEDED and
      * names the subscribers that are behind.
      */
-    public CompletableFuture<Receipts> awaitReceipts(String entry, Duration patience) {
-        return awaitReceipts(entry, false, System.nanoTime() + patience.toNanos());
+    public CompletableFuture<Receipts> awaitReceipts(String entry, Duration timeout) {
+        return awaitReceipts(entry, false, System.nanoTime() + timeout.toNanos());
     }
 
     /**
@@ -305,8 +305,8 @@ public final class ConfigClient {
      * selects. Use this before a promotion, because the other subscribers may be failing on the version that is being
      * replaced.
      */
-    public CompletableFuture<Receipts> awaitGrayReceipts(String entry, Duration patience) {
-        return awaitReceipts(entry, true, System.nanoTime() + patience.toNanos());
+    public CompletableFuture<Receipts> awaitGrayReceipts(String entry, Duration timeout) {
+        return awaitReceipts(entry, true, System.nanoTime() + timeout.toNanos());
     }
 
     private CompletableFuture<Receipts> awaitReceipts(String entry, boolean gray, long deadline) {

@@ -55,13 +55,13 @@ public final class ConfigPlan {
      * instance can then start while the whole cluster is down. Use one directory per instance. The cache is used only
      * if an earlier run has saved all subscribed entries; until then, the subscription waits for the cluster.
      */
-    public ConfigPlan cachedIn(Path folder) {
-        return new ConfigPlan(calls, subscription, new ConfigCache(folder, calls.namespace()), cacheAfter);
+    public ConfigPlan cachedIn(Path directory) {
+        return new ConfigPlan(calls, subscription, new ConfigCache(directory, calls.namespace()), cacheAfter);
     }
 
     /** Sets how long to wait for a member before starting from the cache. The default is 3 s. */
-    public ConfigPlan cacheAfter(Duration patience) {
-        return new ConfigPlan(calls, subscription, cache, patience);
+    public ConfigPlan cacheAfter(Duration timeout) {
+        return new ConfigPlan(calls, subscription, cache, timeout);
     }
 
     /** Starts the subscription. */
@@ -86,11 +86,11 @@ public final class ConfigPlan {
      *
      * @throws StoreException with DEADLINE_EXCEEDED on timeout; the subscription is then closed
      */
-    public LiveConfig open(Duration patience) throws InterruptedException {
+    public LiveConfig open(Duration timeout) throws InterruptedException {
         LiveConfig opened = open();
         boolean ready = false;
         try {
-            ready = opened.await(patience);
+            ready = opened.await(timeout);
         } finally {
             if (!ready) {
                 opened.close();
@@ -99,7 +99,7 @@ public final class ConfigPlan {
         if (!ready) {
             throw new StoreException(
                     ErrorCode.DEADLINE_EXCEEDED,
-                    "configuration: not loaded within " + patience.toMillis()
+                    "configuration: not loaded within " + timeout.toMillis()
                             + " ms (expected: a reachable member, or a cache from an earlier run with cachedIn)");
         }
         return opened;

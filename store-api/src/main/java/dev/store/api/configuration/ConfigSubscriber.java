@@ -34,7 +34,7 @@ public final class ConfigSubscriber implements AutoCloseable {
     /**
      * The interval at which the subscription reconnects, so that it follows the client to a member that has come back.
      */
-    private static final Backoff STAY = Backoff.of(Duration.ofMinutes(30), Duration.ofMinutes(30));
+    private static final Backoff REBALANCE_INTERVAL = Backoff.of(Duration.ofMinutes(30), Duration.ofMinutes(30));
 
     private static final int MAX_FAILURE_CHARACTERS = 1_000;
     /** Allowance for the envelope of the subscription request. */
@@ -43,7 +43,7 @@ public final class ConfigSubscriber implements AutoCloseable {
     private final Calls calls;
     private final ConfigSubscription subscription;
     private final ConfigListener listener;
-    private final @Nullable LocalFiles files;
+    private final @Nullable CacheWriter files;
     private final CompletableFuture<Void> begun = new CompletableFuture<>();
 
     // Guarded by this.
@@ -56,7 +56,7 @@ public final class ConfigSubscriber implements AutoCloseable {
     private boolean closed;
 
     // Only touched by the tasks, one at a time.
-    private final Map<ConfigName, ConfigVersion> given = new HashMap<>();
+    private final Map<ConfigName, ConfigVersion> delivered = new HashMap<>();
     private final Map<ConfigName, String> failed = new HashMap<>();
     /** Versions from the cache or an earlier stream that the cluster has not confirmed yet. */
     private final Map<ConfigName, ConfigVersion> unconfirmed = new HashMap<>();
@@ -71,7 +71,7 @@ public final class ConfigSubscriber implements AutoCloseable {
         this.subscription = subscription;
         this.listener = listener;
         this.files =
-                cache == null ? null : new LocalFiles(cache, failure -> notice(() -> listener.onCacheFailure(failure)));
+                cache == null ? null : new CacheWriter(cache, failure -> notice(() -> listener.onCacheFailure(failure)));
     }
 
     void begin(Duration cacheAfter) {
@@ -119,7 +119,7 @@ public final class ConfigSubscriber implements AutoCloseable {
     }
 
     /** Runs an action on the listener's thread, after the pending changes. */
-    void tellNow(Runnable call) {
+    void runOnListenerThread(Runnable call) {
         enqueue(() -> notice(call));
     }
 
@@ -194,7 +194,7 @@ public final class ConfigSubscriber implements AutoCloseable {
     }
 
     /** Reconnects to the member that the client currently uses. The listener gets only new versions. */
-    void moveOn() {
+    void reconnect() {
         if (!calls.closed()) {
             enqueue(this::connect);
         }
@@ -216,7 +216,7 @@ public final class ConfigSubscriber implements AutoCloseable {
             before.cancel();
         }
         cancelMove.run();
-        cancelMove = calls.after(STAY.pause(0), this::moveOn);
+        cancelMove = calls.after(REBALANCE_INTERVAL.pause(0), this::reconnect);
         Calls.Stream<ConfigSubscribeRequest> opened =
                 calls.stream(ConfigGrpc.getSubscribeMethod(), new Incoming(number));
         opened.send(ConfigSubscribeRequest.newBuilder().setStart(start).build());
@@ -239,12 +239,12 @@ public final class ConfigSubscriber implements AutoCloseable {
         if (!fits(resumed)) {
             // Deleted entries accumulate over time. They can be dropped, because an entry that is recreated is
             // delivered anyway.
-            given.values().removeIf(ConfigVersion::deleted);
+            delivered.values().removeIf(ConfigVersion::deleted);
             resumed = resumed();
         }
         if (!fits(resumed)) {
-            unconfirmed.putAll(given);
-            given.clear();
+            unconfirmed.putAll(delivered);
+            delivered.clear();
             resumed = resumed();
         }
         return resumed;
@@ -253,7 +253,7 @@ public final class ConfigSubscriber implements AutoCloseable {
     private ConfigSubscription resumed() {
         // Whichever member responds, the state must be at least as new as what this client has seen or written.
         ConfigSubscription.Builder start = subscription.toBuilder().setAtLeastRevision(calls.seen());
-        given.forEach((name, version) ->
+        delivered.forEach((name, version) ->
                 start.addKnown(ConfigKnown.newBuilder().setKey(name.toKey()).setVersion(version.number())));
         return start.build();
     }
@@ -303,7 +303,7 @@ public final class ConfigSubscriber implements AutoCloseable {
                 }
                 failures++;
             }
-            if (hopeless(cause.code()) || calls.closed()) {
+            if (isPermanent(cause.code()) || calls.closed()) {
                 end(cause);
                 return;
             }
@@ -318,7 +318,7 @@ public final class ConfigSubscriber implements AutoCloseable {
         }
     }
 
-    private static boolean hopeless(ErrorCode code) {
+    private static boolean isPermanent(ErrorCode code) {
         return switch (code) {
             case INVALID_ARGUMENT, TOO_LARGE, UNIMPLEMENTED -> true;
             default -> false;
@@ -334,21 +334,21 @@ public final class ConfigSubscriber implements AutoCloseable {
         for (dev.store.api.v1.ConfigChange change : message.getChangesList()) {
             ConfigVersion version = new ConfigVersion(change.getEntry(), false);
             ConfigVersion earlier = unconfirmed.remove(version.name());
-            ConfigVersion known = given.get(version.name());
+            ConfigVersion known = delivered.get(version.name());
             ConfigVersion before = known != null ? known : earlier;
             if (before != null && before.number() == version.number() && !before.stale()) {
-                given.put(version.name(), before);
+                delivered.put(version.name(), before);
                 continue;
             }
             if (version.number() == 0) {
-                given.remove(version.name());
+                delivered.remove(version.name());
                 if (before == null || before.deleted()) {
                     continue;
                 }
             } else {
-                given.put(version.name(), version);
+                delivered.put(version.name(), version);
             }
-            String failure = tell(new ConfigChange(version, before, ConfigChange.kind(change.getKind())));
+            String failure = notifyChange(new ConfigChange(version, before, ConfigChange.kind(change.getKind())));
             keep(version, failure);
             acknowledge(version, failure);
         }
@@ -367,16 +367,16 @@ public final class ConfigSubscriber implements AutoCloseable {
                             .setDeleted(true)
                             .build(),
                     false);
-            String failure = tell(new ConfigChange(gone, version, ConfigChange.Kind.NEXT));
+            String failure = notifyChange(new ConfigChange(gone, version, ConfigChange.Kind.NEXT));
             keep(gone, failure);
         });
         if (!swept && files != null) {
             swept = true;
-            files.sweep(name -> follows(name) && !given.containsKey(name));
+            files.sweep(name -> follows(name) && !delivered.containsKey(name));
             files.complete(subscription);
         }
         // A new member does not know yet which versions this instance runs.
-        given.forEach((name, version) -> acknowledge(version, failed.getOrDefault(name, "")));
+        delivered.forEach((name, version) -> acknowledge(version, failed.getOrDefault(name, "")));
         begun.complete(null);
         notice(listener::onInStep);
         enqueue(this::writeFiles);
@@ -390,7 +390,7 @@ public final class ConfigSubscriber implements AutoCloseable {
     }
 
     /** Calls the listener. Returns the text of its exception, or an empty string on success. */
-    private String tell(ConfigChange change) {
+    private String notifyChange(ConfigChange change) {
         try {
             listener.onChange(change);
             return "";
@@ -438,10 +438,10 @@ public final class ConfigSubscriber implements AutoCloseable {
             return;
         }
         for (ConfigVersion version : files.read()) {
-            if (follows(version.name()) && !given.containsKey(version.name())) {
+            if (follows(version.name()) && !delivered.containsKey(version.name())) {
                 // Not recorded as known, so that the cluster still sends its current state.
                 unconfirmed.put(version.name(), version);
-                String unused = tell(new ConfigChange(version, null, ConfigChange.Kind.CACHED));
+                String unused = notifyChange(new ConfigChange(version, null, ConfigChange.Kind.CACHED));
             }
         }
         begun.complete(null);

@@ -37,7 +37,7 @@ public final class ConfigValues {
 
     private static ConfigValues json(ByteString json) {
         String text = text(json);
-        return new ConfigValues(JsonText.parse(text), text);
+        return new ConfigValues(JsonParser.parse(text), text);
     }
 
     /** The text without the byte-order mark that some editors begin files with. */
@@ -97,7 +97,7 @@ public final class ConfigValues {
     private @Nullable Object written() {
         Object known = written;
         if (known == null) {
-            known = JsonText.parseWritten(json);
+            known = JsonParser.parseWritten(json);
             written = known;
         }
         return known;

@@ -64,17 +64,17 @@ public final class LiveConfig implements AutoCloseable {
 
         @Override
         public void onInStep() {
-            tellAll(ConfigListener::onInStep);
+            notifyListeners(ConfigListener::onInStep);
         }
 
         @Override
         public void onInterrupted(StoreException cause) {
-            tellAll(listener -> listener.onInterrupted(cause));
+            notifyListeners(listener -> listener.onInterrupted(cause));
         }
 
         @Override
         public void onCacheFailure(RuntimeException cause) {
-            tellAll(listener -> listener.onCacheFailure(cause));
+            notifyListeners(listener -> listener.onCacheFailure(cause));
         }
 
         @Override
@@ -82,7 +82,7 @@ public final class LiveConfig implements AutoCloseable {
             synchronized (listeners) {
                 end = new End(cause);
             }
-            tellAll(listener -> listener.onClosed(cause));
+            notifyListeners(listener -> listener.onClosed(cause));
         }
     }
 
@@ -94,11 +94,11 @@ public final class LiveConfig implements AutoCloseable {
             versions.put(change.name(), change.version());
         }
         ConfigChange seen = new ConfigChange(change.version(), before, change.kind());
-        tellAll(listener -> listener.onChange(seen));
+        notifyListeners(listener -> listener.onChange(seen));
     }
 
     /** Calls all listeners, then rethrows the first exception. */
-    private void tellAll(Consumer<ConfigListener> call) {
+    private void notifyListeners(Consumer<ConfigListener> call) {
         Throwable first = null;
         for (ConfigListener listener : listeners) {
             try {
@@ -125,9 +125,9 @@ public final class LiveConfig implements AutoCloseable {
     }
 
     /** Waits until the initial state has been loaded. Returns false on timeout. */
-    public boolean await(Duration patience) throws InterruptedException {
+    public boolean await(Duration timeout) throws InterruptedException {
         try {
-            subscriber.begun().get(patience.toNanos(), TimeUnit.NANOSECONDS);
+            subscriber.begun().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
             return true;
         } catch (TimeoutException e) {
             return false;
@@ -175,15 +175,15 @@ public final class LiveConfig implements AutoCloseable {
      * and reported in the rollout status. The next version is then compared with the one before it.
      */
     public void onKey(String entry, String key, KeyListener listener) {
-        listeners.add(new KeyFollower(ConfigName.of(entry), key, listener));
+        listeners.add(new KeyChangeTracker(ConfigName.of(entry), key, listener));
     }
 
     /** Like {@link #onKey}, but first reports the current value, if there is one, with null as the previous value. */
     public void followKey(String entry, String key, KeyListener listener) {
         ConfigName name = ConfigName.of(entry);
         // Run in order with the changes, so that none is missed or reported twice.
-        subscriber.tellNow(() -> {
-            KeyFollower follower = new KeyFollower(name, key, listener);
+        subscriber.runOnListenerThread(() -> {
+            KeyChangeTracker follower = new KeyChangeTracker(name, key, listener);
             listeners.add(follower);
             follower.begin(versions.get(name));
         });

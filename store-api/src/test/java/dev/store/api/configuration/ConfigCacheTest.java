@@ -25,7 +25,7 @@ class ConfigCacheTest {
             ConfigSubscription.newBuilder().addGroups("g").build();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private static ConfigVersion version(long number, String text) {
         return new ConfigVersion(
@@ -40,7 +40,7 @@ class ConfigCacheTest {
     }
 
     private ConfigCache cache() {
-        return new ConfigCache(folder, "");
+        return new ConfigCache(directory, "");
     }
 
     private String kept() {
@@ -50,10 +50,10 @@ class ConfigCacheTest {
     }
 
     @Test
-    void anEntryLeavesTheFileOfItsNamesakeAloneAndSaysSo() throws Exception {
+    void aCaseCollisionIsReportedAndOverwritesNothing() throws Exception {
         cache().write(version(1, "lower"));
         // Simulate a case-insensitive file system, which shows the file under the other name.
-        Files.move(folder.resolve("default/g/n.config"), folder.resolve("default/g/N.config"));
+        Files.move(directory.resolve("default/g/n.config"), directory.resolve("default/g/N.config"));
         ConfigName other = ConfigName.of("g/N");
         ConfigVersion upper = new ConfigVersion(
                 version(1, "upper").toProto().toBuilder().setKey(other.toKey()).build(), false);
@@ -68,9 +68,9 @@ class ConfigCacheTest {
     }
 
     @Test
-    void whatIsThereAlreadyIsNotWrittenAgain() throws Exception {
+    void anUnchangedVersionIsNotWrittenAgain() throws Exception {
         cache().write(version(1, "one"));
-        Path file = folder.resolve("default/g/n.config");
+        Path file = directory.resolve("default/g/n.config");
         Files.setLastModifiedTime(file, LONG_AGO);
 
         cache().write(version(1, "one"));
@@ -81,8 +81,8 @@ class ConfigCacheTest {
     }
 
     @Test
-    void whatTakesMoreThanAMomentIsWrittenLaterAndOnlyTheNewest() {
-        LocalFiles files = new LocalFiles(cache(), failure -> {}, 0);
+    void writesBeyondTheTimeBudgetAreDeferredAndCoalesced() {
+        CacheWriter files = new CacheWriter(cache(), failure -> {}, 0);
 
         assertThat(files.keep(version(1, "one"))).isTrue();
         assertThat(files.keep(version(2, "two"))).isTrue();
@@ -94,7 +94,7 @@ class ConfigCacheTest {
 
     @Test
     void filesAreCompleteOnlyAfterAllOfThemHaveBeenWritten() {
-        LocalFiles files = new LocalFiles(cache(), failure -> {}, 0);
+        CacheWriter files = new CacheWriter(cache(), failure -> {}, 0);
         assertThat(files.isComplete(ENTRY)).isFalse();
 
         files.keep(version(1, "one"));
@@ -116,7 +116,7 @@ class ConfigCacheTest {
         assertThat(cache().isComplete(ConfigSubscription.getDefaultInstance())).isFalse();
 
         cache().write(version(1, "one"));
-        Files.writeString(folder.resolve("default/g/n.config"), "");
+        Files.writeString(directory.resolve("default/g/n.config"), "");
         assertThat(cache().isComplete(ENTRY)).isFalse();
     }
 
@@ -128,7 +128,7 @@ class ConfigCacheTest {
     }
 
     @Test
-    void twoInstancesInOneFolderDoNotMixWhatTheyWrite() {
+    void twoInstancesInOneDirectoryDoNotMixTheirWrites() {
         List<CompletableFuture<Void>> writers = List.of("x", "y").stream()
                 .map(letter -> {
                     ConfigCache cache = cache();
@@ -147,7 +147,7 @@ class ConfigCacheTest {
     void onlyTheOwnerCanReadACachedEntry() throws Exception {
         cache().write(version(1, "password: x"));
 
-        assertThat(Files.getPosixFilePermissions(folder.resolve("default/g/n.config")))
+        assertThat(Files.getPosixFilePermissions(directory.resolve("default/g/n.config")))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 }

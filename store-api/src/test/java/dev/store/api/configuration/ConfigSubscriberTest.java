@@ -69,7 +69,7 @@ class ConfigSubscriberTest {
     }
 
     @Test
-    void subscriptionMovesToAnotherStreamAndGoesOnFromWhatItHas() throws IOException, InterruptedException {
+    void aSubscriptionResumesOnAnotherStreamAfterItsKnownVersions() throws IOException, InterruptedException {
         Server member = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
                 .addService(new NumberedStreams())
                 .build()
@@ -81,7 +81,7 @@ class ConfigSubscriberTest {
             assertThat(told.poll(30, TimeUnit.SECONDS)).isEqualTo(1);
             assertThat(asked.take().getKnownCount()).isZero();
 
-            subscriber.moveOn();
+            subscriber.reconnect();
 
             assertThat(told.poll(30, TimeUnit.SECONDS)).isEqualTo(2);
             assertThat(asked.take().getKnownList()).singleElement().satisfies(known -> assertThat(known.getVersion())
@@ -124,7 +124,7 @@ class ConfigSubscriberTest {
     }
 
     @Test
-    void listenersOfALiveConfigAreToldOfItsEndHoweverLateTheyCome() throws IOException, InterruptedException {
+    void listenersAddedAfterALiveConfigClosedAreStillNotified() throws IOException, InterruptedException {
         Server member = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
                 .addService(new Refusing())
                 .build()
@@ -142,7 +142,7 @@ class ConfigSubscriberTest {
     }
 
     @Test
-    void whoOpensWithATimeLimitHasTheValuesOrAnError() throws IOException, InterruptedException {
+    void openWithATimeoutReturnsTheValuesOrFails() throws IOException, InterruptedException {
         Server member = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
                 .addService(new NumberedStreams())
                 .build()
@@ -162,7 +162,7 @@ class ConfigSubscriberTest {
     }
 
     @Test
-    void listenersOfALiveConfigAreToldThatTheApplicationClosedIt() throws InterruptedException {
+    void listenersAreNotifiedWhenTheApplicationClosesALiveConfig() throws InterruptedException {
         try (StoreClient client = StoreClient.connect("127.0.0.1:1")) {
             LiveConfig config = client.config().follow().entry("g/n").open();
             config.onChange(ends());

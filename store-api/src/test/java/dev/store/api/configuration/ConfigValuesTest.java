@@ -28,10 +28,10 @@ class ConfigValuesTest {
 
     @Test
     void jsonIsReadIntoPlainValues() {
-        assertThat(JsonText.parse(" {\"a\": [1, -2.5, 1e3, true, null, \"x\\n\\u0041\\\"\"], \"b\": {}} "))
+        assertThat(JsonParser.parse(" {\"a\": [1, -2.5, 1e3, true, null, \"x\\n\\u0041\\\"\"], \"b\": {}} "))
                 .isEqualTo(Map.of("a", Arrays.asList(1L, -2.5, 1000.0, true, null, "x\nA\""), "b", Map.of()));
-        assertThat(JsonText.parse("12345678901234567890")).isEqualTo(new BigInteger("12345678901234567890"));
-        assertThat(JsonText.parse("[]")).isEqualTo(List.of());
+        assertThat(JsonParser.parse("12345678901234567890")).isEqualTo(new BigInteger("12345678901234567890"));
+        assertThat(JsonParser.parse("[]")).isEqualTo(List.of());
     }
 
     @Test
@@ -54,11 +54,11 @@ class ConfigValuesTest {
     }
 
     @Test
-    void whatIsNoJsonIsRefusedWithThePlace() {
+    void invalidJsonIsRejectedWithItsPosition() {
         for (String bad : new String[] {
             "", "{", "[1,", "{\"a\"}", "\"x", "tru", "1 2", "[1]]", "\"\\x\"", "\"\\u12\"", "--", "[".repeat(600)
         }) {
-            assertThatThrownBy(() -> JsonText.parse(bad))
+            assertThatThrownBy(() -> JsonParser.parse(bad))
                     .as(bad)
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("character")

@@ -1,6 +1,5 @@
 package dev.store.server.core.traffic;
 
-import dev.store.api.configuration.Draft;
 import dev.store.server.core.records.ContentRule;
 import dev.store.server.core.records.KnownServices;
 import java.util.List;

@@ -10,11 +10,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
 /** Tests that configuration values accept the same syntax as the server's settings and the command line. */
-class SpellingsTest {
+class ValueSyntaxTest {
     /** The same table is used for the Java client's addresses, settings, options and environment variables. */
     @ParameterizedTest
     @CsvFileSource(files = "src/test/resources/spellings.txt", delimiter = '|', quoteCharacter = '`')
-    void contentsAreReadAsEverythingIs(String kind, String typed, String meaning) {
+    void valuesAcceptTheCommonSyntax(String kind, String typed, String meaning) {
         String json = "{\"v\": \"" + typed.replace("\"", "\\\"") + "\"}";
         ConfigValues values = ConfigValues.of(
                 ConfigEntry.newBuilder().setJson(ByteString.copyFromUtf8(json)).build());

@@ -9,14 +9,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A small JSON parser that returns plain Java values, so that the client needs no JSON library. */
-final class JsonText {
+final class JsonParser {
     private static final int MAX_DEPTH = 500;
 
     private final String text;
     private final boolean written;
     private int at;
 
-    private JsonText(String text, boolean written) {
+    private JsonParser(String text, boolean written) {
         this.text = text;
         this.written = written;
     }
@@ -32,7 +32,7 @@ final class JsonText {
     }
 
     private static @Nullable Object parse(String text, boolean written) {
-        JsonText reader = new JsonText(text, written);
+        JsonParser reader = new JsonParser(text, written);
         Object value = reader.value(0);
         reader.blanks();
         if (reader.at < text.length()) {

@@ -4,7 +4,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks the value of one key across the versions of an entry. Used by one thread at a time. */
-final class KeyFollower implements ConfigListener {
+final class KeyChangeTracker implements ConfigListener {
     private final ConfigName entry;
     private final String key;
     private final LiveConfig.KeyListener listener;
@@ -12,7 +12,7 @@ final class KeyFollower implements ConfigListener {
     /** The value in the last version that could be parsed. */
     private @Nullable Object value;
 
-    KeyFollower(ConfigName entry, String key, LiveConfig.KeyListener listener) {
+    KeyChangeTracker(ConfigName entry, String key, LiveConfig.KeyListener listener) {
         this.entry = entry;
         this.key = key;
         this.listener = listener;

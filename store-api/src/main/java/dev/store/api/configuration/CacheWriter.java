@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  * are not written within a short time budget are written later, so that they do not delay the application's start. Used
  * by one task at a time.
  */
-final class LocalFiles {
-    private static final long MOMENT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+final class CacheWriter {
+    private static final long STARTUP_BUDGET_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     /** The number of files that are written before other tasks get a turn. */
-    private static final int IN_A_ROW = 50;
+    private static final int BATCH_SIZE = 50;
 
     private final ConfigCache cache;
     private final Consumer<RuntimeException> failures;
-    private final long momentNanos;
+    private final long budgetNanos;
     private final Map<ConfigName, ConfigVersion> waiting = new LinkedHashMap<>();
     private long spentNanos;
     private boolean hasWritten;
@@ -42,14 +42,14 @@ final class LocalFiles {
      *
      * @param failures receives read and write errors
      */
-    LocalFiles(ConfigCache cache, Consumer<RuntimeException> failures) {
-        this(cache, failures, MOMENT_NANOS);
+    CacheWriter(ConfigCache cache, Consumer<RuntimeException> failures) {
+        this(cache, failures, STARTUP_BUDGET_NANOS);
     }
 
-    LocalFiles(ConfigCache cache, Consumer<RuntimeException> failures, long momentNanos) {
+    CacheWriter(ConfigCache cache, Consumer<RuntimeException> failures, long budgetNanos) {
         this.cache = cache;
         this.failures = failures;
-        this.momentNanos = momentNanos;
+        this.budgetNanos = budgetNanos;
     }
 
     /** Returns all intact versions. */
@@ -86,7 +86,7 @@ final class LocalFiles {
     /** Caches a version or a deletion. Returns true if writes are left for {@link #writeSome}. */
     boolean keep(ConfigVersion version) {
         waiting.put(version.name(), version);
-        if (waiting.size() == 1 && spentNanos < momentNanos) {
+        if (waiting.size() == 1 && spentNanos < budgetNanos) {
             long begin = System.nanoTime();
             writeFirst();
             spentNanos += System.nanoTime() - begin;
@@ -96,7 +96,7 @@ final class LocalFiles {
 
     /** Writes a batch of pending files. Returns true if more are pending. */
     boolean writeSome() {
-        for (int i = 0; i < IN_A_ROW && !waiting.isEmpty(); i++) {
+        for (int i = 0; i < BATCH_SIZE && !waiting.isEmpty(); i++) {
             writeFirst();
         }
         if (waiting.isEmpty()) {
