@@ -12,13 +12,13 @@ final class Backend {
     private static final long DEFAULT_EJECTION_MS = 10_000;
     private static final int DOUBLINGS_MAX = 4;
     /** After this long without an ejection, the ejection time is reset to its base value. */
-    private static final long FORGIVEN_NANOS = 600_000_000_000L;
+    private static final long EJECTION_RESET_NANOS = 600_000_000_000L;
 
     private ServiceInstance instance;
-    private int underWay;
+    private int inFlight;
     private double ewmaNanos;
     private long ewmaAtNanos;
-    private boolean answered;
+    private boolean responded;
     /** When the instance last responded, or got a call while it had none in flight. */
     private long quietSinceNanos;
 
@@ -49,19 +49,19 @@ final class Backend {
         return now.address().equals(instance.address()) && now.ports().equals(instance.ports());
     }
 
-    int underWay() {
-        return underWay;
+    int inFlight() {
+        return inFlight;
     }
 
     void begin(long nowNanos) {
-        if (underWay == 0) {
+        if (inFlight == 0) {
             quietSinceNanos = nowNanos;
         }
-        underWay++;
+        inFlight++;
     }
 
     void end() {
-        underWay--;
+        inFlight--;
     }
 
     /**
@@ -70,16 +70,16 @@ final class Backend {
      */
     double latency(long nowNanos) {
         double faded = ewmaNanos * Math.exp(-(nowNanos - ewmaAtNanos) / EWMA_DECAY_NANOS);
-        return underWay == 0 ? faded : Math.max(faded, (double) (nowNanos - quietSinceNanos));
+        return inFlight == 0 ? faded : Math.max(faded, (double) (nowNanos - quietSinceNanos));
     }
 
     /** Whether the instance has calls in flight but no recent latency sample. */
-    boolean owesAnswer(long nowNanos) {
-        return underWay > 0 && (!answered || nowNanos - ewmaAtNanos > EWMA_DECAY_NANOS);
+    boolean awaitsLatencySample(long nowNanos) {
+        return inFlight > 0 && (!responded || nowNanos - ewmaAtNanos > EWMA_DECAY_NANOS);
     }
 
     void took(long latencyNanos, long nowNanos) {
-        answered = true;
+        responded = true;
         quietSinceNanos = nowNanos;
         double weight = Math.exp(-(nowNanos - ewmaAtNanos) / EWMA_DECAY_NANOS);
         ewmaNanos = latencyNanos > ewmaNanos ? latencyNanos : ewmaNanos * weight + latencyNanos * (1 - weight);
@@ -132,7 +132,7 @@ final class Backend {
     }
 
     void eject(OutlierPolicy policy, long nowNanos) {
-        if (ejections > 0 && nowNanos - ejectedUntilNanos > FORGIVEN_NANOS) {
+        if (ejections > 0 && nowNanos - ejectedUntilNanos > EJECTION_RESET_NANOS) {
             ejections = 0;
         }
         long baseMs = policy.getEjectionMs() == 0 ? DEFAULT_EJECTION_MS : policy.getEjectionMs();

@@ -18,7 +18,7 @@ final class BackendSet {
     private final Map<String, Backend> backends = new TreeMap<>();
     private ServicePolicy policy = ServicePolicy.getDefaultInstance();
     private Balancing balancing;
-    private Strategy strategy;
+    private BalancingStrategy strategy;
     private boolean isProtected;
     private List<Backend> candidates = List.of();
     private boolean chosen;
@@ -28,7 +28,7 @@ final class BackendSet {
     BackendSet(BalancerOptions options) {
         this.options = options;
         this.balancing = options.balancing();
-        this.strategy = Strategy.of(balancing, options.random());
+        this.strategy = BalancingStrategy.of(balancing, options.random());
     }
 
     synchronized void update(ServiceState state, ServicePolicy newPolicy) {
@@ -47,7 +47,7 @@ final class BackendSet {
         Balancing wanted = wanted(newPolicy);
         if (wanted != balancing) {
             balancing = wanted;
-            strategy = Strategy.of(wanted, options.random());
+            strategy = BalancingStrategy.of(wanted, options.random());
         }
         chosen = false;
     }
@@ -112,7 +112,7 @@ final class BackendSet {
     }
 
     /** Records a finished call that says nothing about the instance, such as a cancelled one. */
-    synchronized void forget(Backend called) {
+    synchronized void endWithoutOutcome(Backend called) {
         called.end();
         strategy.ended(called);
     }
@@ -135,7 +135,7 @@ final class BackendSet {
     /** Records the outcome of a call. */
     synchronized void end(Backend backend, boolean success, long latencyNanos) {
         long now = options.nanoClock().getAsLong();
-        forget(backend);
+        endWithoutOutcome(backend);
         backend.took(latencyNanos, now);
         if (success) {
             backend.succeeded(now);

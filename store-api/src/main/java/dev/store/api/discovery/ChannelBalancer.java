@@ -31,9 +31,9 @@ final class ChannelBalancer extends LoadBalancer {
     static final Attributes.Key<ServiceInstance> INSTANCE = Attributes.Key.create("dev.store.api.discovery.instance");
 
     private final Helper helper;
-    private final Map<Steering.Destination, BackendSet> memories = new HashMap<>();
+    private final Map<CallRouter.Destination, BackendSet> backendSets = new HashMap<>();
     private final Map<Place, Connection> connections = new LinkedHashMap<>();
-    private ChannelPlan plan = new ChannelPlan(Steering.none(""), Map.of());
+    private ChannelRouting plan = new ChannelRouting(CallRouter.none(""), Map.of());
 
     private record Place(String instance, List<SocketAddress> addresses) {}
 
@@ -110,13 +110,13 @@ final class ChannelBalancer extends LoadBalancer {
 
     @Override
     public Status acceptResolvedAddresses(ResolvedAddresses resolved) {
-        plan = Objects.requireNonNullElse(resolved.getAttributes().get(ChannelPlan.KEY), plan);
-        memories.keySet().retainAll(plan.parts().keySet());
+        plan = Objects.requireNonNullElse(resolved.getAttributes().get(ChannelRouting.KEY), plan);
+        backendSets.keySet().retainAll(plan.parts().keySet());
         Map<Place, Connection> gone = new LinkedHashMap<>(connections);
         for (EquivalentAddressGroup group : resolved.getAddresses()) {
             ServiceInstance instance =
                     Objects.requireNonNull(group.getAttributes().get(INSTANCE));
-            Place place = new Place(ChannelPlan.nameOf(instance), group.getAddresses());
+            Place place = new Place(ChannelRouting.nameOf(instance), group.getAddresses());
             connections.computeIfAbsent(place, key -> new Connection(instance, group)).instance = instance;
             gone.remove(place);
         }
@@ -125,8 +125,8 @@ final class ChannelBalancer extends LoadBalancer {
             connection.subchannel.shutdown();
         });
         if (connections.isEmpty()) {
-            ChannelPlan.Part part = plan.parts().get(plan.steering().main());
-            fail(Status.UNAVAILABLE.withDescription(part == null ? "no such service" : part.nobody()));
+            ChannelRouting.Part part = plan.parts().get(plan.router().main());
+            fail(Status.UNAVAILABLE.withDescription(part == null ? "no such service" : part.noInstanceMessage()));
         } else {
             update();
         }
@@ -149,9 +149,9 @@ final class ChannelBalancer extends LoadBalancer {
     private void update() {
         ConnectivityState state = stateOf(connections.values());
         if (state == ConnectivityState.READY) {
-            Map<Steering.Destination, Choice> choices = new HashMap<>();
+            Map<CallRouter.Destination, Choice> choices = new HashMap<>();
             plan.parts().forEach((to, part) -> choices.put(to, choice(to, part)));
-            helper.updateBalancingState(state, new Picker(plan.steering(), choices));
+            helper.updateBalancingState(state, new Picker(plan.router(), choices));
         } else if (state == ConnectivityState.CONNECTING) {
             helper.updateBalancingState(state, new FixedResultPicker(PickResult.withNoResult()));
         } else {
@@ -159,9 +159,9 @@ final class ChannelBalancer extends LoadBalancer {
         }
     }
 
-    private Choice choice(Steering.Destination to, ChannelPlan.Part part) {
+    private Choice choice(CallRouter.Destination to, ChannelRouting.Part part) {
         List<Connection> own = connections.values().stream()
-                .filter(connection -> part.instances().contains(ChannelPlan.nameOf(connection.instance)))
+                .filter(connection -> part.instances().contains(ChannelRouting.nameOf(connection.instance)))
                 .toList();
         Map<String, Subchannel> ready = new HashMap<>();
         List<ServiceInstance> called = new ArrayList<>();
@@ -172,7 +172,7 @@ final class ChannelBalancer extends LoadBalancer {
             }
         }
         BackendSet memory =
-                memories.computeIfAbsent(to, made -> new BackendSet(BalancerOptions.of(Balancing.WEIGHTED)));
+                backendSets.computeIfAbsent(to, made -> new BackendSet(BalancerOptions.of(Balancing.WEIGHTED)));
         // The name resolver has already filtered the instances, so turn off filtering here.
         memory.update(
                 new ServiceState(to.service(), 0, true, called, true, false, 0),
@@ -180,15 +180,15 @@ final class ChannelBalancer extends LoadBalancer {
                         .clearDefaultVersion()
                         .setNoZonePreference(true)
                         .build());
-        PickResult nobody =
+        PickResult noInstanceResult =
                 switch (stateOf(own)) {
                     // In state READY, the instances have just changed and a new picker will follow.
                     case READY, CONNECTING -> PickResult.withNoResult();
                     default ->
                         PickResult.withError(
-                                own.isEmpty() ? Status.UNAVAILABLE.withDescription(part.nobody()) : failureOf(own));
+                                own.isEmpty() ? Status.UNAVAILABLE.withDescription(part.noInstanceMessage()) : failureOf(own));
                 };
-        return new Choice(memory, ready, nobody);
+        return new Choice(memory, ready, noInstanceResult);
     }
 
     /** The best state among the connections. */
@@ -220,22 +220,22 @@ final class ChannelBalancer extends LoadBalancer {
     /**
      * The instances and subchannels of one destination.
      *
-     * @param nobody the pick result if no instance is available
+     * @param noInstanceResult the pick result if no instance is available
      */
-    private record Choice(BackendSet instances, Map<String, Subchannel> ready, PickResult nobody) {}
+    private record Choice(BackendSet instances, Map<String, Subchannel> ready, PickResult noInstanceResult) {}
 
     private static final class Picker extends SubchannelPicker {
-        private final Steering steering;
-        private final Map<Steering.Destination, Choice> choices;
+        private final CallRouter router;
+        private final Map<CallRouter.Destination, Choice> choices;
 
-        Picker(Steering steering, Map<Steering.Destination, Choice> choices) {
-            this.steering = steering;
+        Picker(CallRouter router, Map<CallRouter.Destination, Choice> choices) {
+            this.router = router;
             this.choices = choices;
         }
 
         @Override
         public PickResult pickSubchannel(PickSubchannelArgs call) {
-            ChannelRules.Way way = call.getCallOptions().getOption(ChannelRules.WAY);
+            PolicyConfigSelector.CallRouting way = call.getCallOptions().getOption(PolicyConfigSelector.ROUTING);
             Choice choice = choices.get(destination(call, way));
             if (choice == null) {
                 // The call was routed by a newer policy, whose picker will follow.
@@ -245,24 +245,24 @@ final class ChannelBalancer extends LoadBalancer {
             Subchannel subchannel =
                     chosen == null ? null : choice.ready.get(chosen.instance().name());
             if (chosen == null || subchannel == null) {
-                return choice.nobody;
+                return choice.noInstanceResult;
             }
             if (way != null) {
                 way.last = chosen;
             }
-            return PickResult.withSubchannel(subchannel, new ChannelCalls(choice.instances, chosen));
+            return PickResult.withSubchannel(subchannel, new CallOutcomeTracer(choice.instances, chosen));
         }
 
         /**
          * The destination of a call. A call queued under an older policy is routed again, because its old destination
          * may be empty.
          */
-        private Steering.Destination destination(PickSubchannelArgs call, ChannelRules.@Nullable Way way) {
+        private CallRouter.Destination destination(PickSubchannelArgs call, PolicyConfigSelector.@Nullable CallRouting way) {
             if (way == null) {
-                return steering.main();
+                return router.main();
             }
-            return steering.isNewerThan(way.by)
-                    ? steering.of(new ChannelRules.GrpcCall(call)).destination()
+            return router.isNewerThan(way.by)
+                    ? router.of(new PolicyConfigSelector.GrpcCall(call)).destination()
                     : way.to;
         }
     }

@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>An instance is skipped while it has 1.25 times its share of the calls in flight (Mirrokni, Thorup, Zadimoghaddam 2016).
  */
-final class ConsistentHash extends Strategy {
+final class ConsistentHash extends BalancingStrategy {
     private static final int POINTS_MIN = 100;
     private static final int POINTS_MAX = 1_000;
     private static final double LOAD_BOUND = 1.25;
@@ -45,7 +45,7 @@ final class ConsistentHash extends Strategy {
             byName.put(backend.instance().name(), backend);
             now.put(backend.instance().name(), backend.instance().weight());
             totalWeight += backend.instance().weight();
-            inFlight += backend.underWay();
+            inFlight += backend.inFlight();
         }
         if (!now.equals(weights)) {
             build(now);
@@ -92,7 +92,7 @@ final class ConsistentHash extends Strategy {
 
     private boolean hasRoom(Backend backend) {
         double share = (double) backend.instance().weight() / totalWeight;
-        return backend.underWay() + 1 <= Math.ceil(LOAD_BOUND * (inFlight + 1) * share);
+        return backend.inFlight() + 1 <= Math.ceil(LOAD_BOUND * (inFlight + 1) * share);
     }
 
     private void build(Map<String, Integer> now) {

@@ -21,37 +21,37 @@ record InstanceSelection(ServicePolicy policy, boolean isProtected, String versi
      * Returns the instances that may be called now, in the given order.
      *
      * @param instance extracts the instance from an element
-     * @param leftOut whether an element is ejected; ejected elements are used only if there are no others
+     * @param ejected whether an element is ejected; ejected elements are used only if there are no others
      */
-    <T> List<T> of(Collection<T> all, Function<T, ServiceInstance> instance, Predicate<T> leftOut) {
+    <T> List<T> of(Collection<T> all, Function<T, ServiceInstance> instance, Predicate<T> ejected) {
         List<T> usable =
                 all.stream().filter(one -> isUsable(instance.apply(one))).toList();
-        List<T> near = near(usable, instance, leftOut);
-        List<T> well = near.stream().filter(leftOut.negate()).toList();
-        if (!well.isEmpty()) {
-            return well;
+        List<T> near = near(usable, instance, ejected);
+        List<T> healthy = near.stream().filter(ejected.negate()).toList();
+        if (!healthy.isEmpty()) {
+            return healthy;
         }
         // All local instances are ejected, so prefer remote ones if there are any.
-        List<T> elsewhere = usable.stream().filter(leftOut.negate()).toList();
+        List<T> elsewhere = usable.stream().filter(ejected.negate()).toList();
         return elsewhere.isEmpty() ? near : elsewhere;
     }
 
     private boolean isUsable(ServiceInstance instance) {
         String wanted = version.isEmpty() ? policy.getDefaultVersion() : version;
-        boolean well = instance.health() != Health.CRITICAL || (isProtected && !instance.starting());
-        return well && !instance.draining() && (wanted.isEmpty() || wanted.equals(instance.version()));
+        boolean healthy = instance.health() != Health.CRITICAL || (isProtected && !instance.starting());
+        return healthy && !instance.draining() && (wanted.isEmpty() || wanted.equals(instance.version()));
     }
 
-    private <T> List<T> near(List<T> usable, Function<T, ServiceInstance> instance, Predicate<T> leftOut) {
+    private <T> List<T> near(List<T> usable, Function<T, ServiceInstance> instance, Predicate<T> ejected) {
         if (policy.getNoZonePreference()) {
             return usable;
         }
-        Predicate<T> well = one -> instance.apply(one).health() != Health.CRITICAL && !leftOut.test(one);
+        Predicate<T> healthy = one -> instance.apply(one).health() != Health.CRITICAL && !ejected.test(one);
         if (!zone.isEmpty()) {
             List<T> inside = usable.stream()
                     .filter(one -> instance.apply(one).zone().equals(zone))
                     .toList();
-            if (enough(inside, well)) {
+            if (enough(inside, healthy)) {
                 return inside;
             }
         }
@@ -59,14 +59,14 @@ record InstanceSelection(ServicePolicy policy, boolean isProtected, String versi
             List<T> inside = usable.stream()
                     .filter(one -> instance.apply(one).region().equals(region))
                     .toList();
-            if (enough(inside, well)) {
+            if (enough(inside, healthy)) {
                 return inside;
             }
         }
         return usable;
     }
 
-    private <T> boolean enough(List<T> inside, Predicate<T> well) {
-        return inside.stream().filter(well).count() >= Math.max(1, policy.getZoneMinHealthy());
+    private <T> boolean enough(List<T> inside, Predicate<T> healthy) {
+        return inside.stream().filter(healthy).count() >= Math.max(1, policy.getZoneMinHealthy());
     }
 }

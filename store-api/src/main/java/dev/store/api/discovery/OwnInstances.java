@@ -16,11 +16,11 @@ final class OwnInstances {
     private final String registration = UUID.randomUUID().toString();
     private final Map<InstanceRef, RegisteredInstance> byName = new HashMap<>();
     private final Map<InstanceRef, RegisteredInstance> unwanted = new HashMap<>();
-    private final Turns<InstanceRef> turns = new Turns<>();
-    private final Heart heart;
+    private final KeyedSerializer<InstanceRef> turns = new KeyedSerializer<>();
+    private final HeartbeatSender heartbeats;
 
     OwnInstances(Calls calls) {
-        this.heart = new Heart(calls);
+        this.heartbeats = new HeartbeatSender(calls);
     }
 
     /**
@@ -31,13 +31,13 @@ final class OwnInstances {
         return registration;
     }
 
-    Heart heart() {
-        return heart;
+    HeartbeatSender heartbeats() {
+        return heartbeats;
     }
 
     /** Runs a register or deregister call after the earlier calls for the same instance have finished. */
-    <T> CompletableFuture<T> inTurn(InstanceRef name, Supplier<CompletableFuture<T>> call) {
-        return turns.take(name, call);
+    <T> CompletableFuture<T> serialized(InstanceRef name, Supplier<CompletableFuture<T>> call) {
+        return turns.submit(name, call);
     }
 
     /** Adds a registered instance. It inherits the check reports of an earlier registration under the same name. */
@@ -48,11 +48,11 @@ final class OwnInstances {
             unwanted.remove(registered.name());
         }
         if (before != null) {
-            registered.takeOver(before);
-            heart.remove(before);
+            registered.inheritReports(before);
+            heartbeats.remove(before);
         }
         if (registered.ephemeral()) {
-            heart.add(registered);
+            heartbeats.add(registered);
         }
     }
 
@@ -74,7 +74,7 @@ final class OwnInstances {
         return unwanted.get(registered.name()) == registered;
     }
 
-    synchronized void takenBack(RegisteredInstance registered) {
+    synchronized void rolledBack(RegisteredInstance registered) {
         unwanted.remove(registered.name(), registered);
     }
 
@@ -83,6 +83,6 @@ final class OwnInstances {
         synchronized (this) {
             byName.remove(registered.name(), registered);
         }
-        heart.remove(registered);
+        heartbeats.remove(registered);
     }
 }

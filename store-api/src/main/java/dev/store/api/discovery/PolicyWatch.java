@@ -24,11 +24,11 @@ final class PolicyWatch implements AutoCloseable {
     /** The retry interval after PERMISSION_DENIED. It is long because the server logs and counts each denial. */
     private static final Duration UNTIL_GRANTED = Duration.ofMinutes(5);
     /** How long calls wait for the policy before they proceed without it. */
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final Calls calls;
     private final String service;
-    private final Consumer<TrafficPolicy> told;
+    private final Consumer<TrafficPolicy> listener;
     private final CompletableFuture<Void> known = new CompletableFuture<>();
 
     private Calls.@Nullable Stream<TrafficWatchRequest> stream;
@@ -41,21 +41,21 @@ final class PolicyWatch implements AutoCloseable {
     /** The policy received on the current stream, which applies only after the end-of-snapshot marker. */
     private TrafficPolicy arriving = TrafficPolicy.getDefaultInstance();
 
-    private boolean inStep;
+    private boolean snapshotComplete;
 
     /**
      * Creates the watch.
      *
-     * @param told receives each policy, or the default one if the policy is deleted; must not block
+     * @param listener receives each policy, or the default one if the policy is deleted; must not block
      */
-    PolicyWatch(Calls calls, String service, Consumer<TrafficPolicy> told) {
+    PolicyWatch(Calls calls, String service, Consumer<TrafficPolicy> listener) {
         this.calls = calls;
         this.service = service;
-        this.told = told;
+        this.listener = listener;
     }
 
     PolicyWatch start() {
-        calls.after(PATIENCE, () -> known.complete(null));
+        calls.after(TIMEOUT, () -> known.complete(null));
         open();
         return this;
     }
@@ -72,7 +72,7 @@ final class PolicyWatch implements AutoCloseable {
         Object token = new Object();
         current = token;
         arriving = TrafficPolicy.getDefaultInstance();
-        inStep = false;
+        snapshotComplete = false;
         Calls.Stream<TrafficWatchRequest> opened =
                 calls.stream(TrafficGrpc.getWatchMethod(), new Calls.StreamListener<TrafficWatchResponse>() {
                     @Override
@@ -107,16 +107,16 @@ final class PolicyWatch implements AutoCloseable {
                         : version.hasResolved() ? version.getResolved() : version.getPolicy();
             }
         }
-        inStep |= message.getInStep();
+        snapshotComplete |= message.getInStep();
         long reached = message.getHeader().getRevision();
-        if (inStep && reached >= revision) {
+        if (snapshotComplete && reached >= revision) {
             revision = reached;
             if (!arriving.equals(last)) {
                 last = arriving;
-                told.accept(arriving);
+                listener.accept(arriving);
             }
         }
-        if (inStep) {
+        if (snapshotComplete) {
             known.complete(null);
         }
     }

@@ -1,6 +1,6 @@
 package dev.store.api.discovery;
 
-import dev.store.api.discovery.Reports.Report;
+import dev.store.api.discovery.CheckReports.Report;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
@@ -22,7 +22,7 @@ public final class RegisteredInstance implements AutoCloseable {
 
     private final ServicesClient services;
     private final InstanceRef name;
-    private final Reports reports = new Reports();
+    private final CheckReports reports = new CheckReports();
     private volatile String replacedAddress = "";
     private Instance description;
     private @Nullable CompletableFuture<Void> returning;
@@ -71,8 +71,8 @@ public final class RegisteredInstance implements AutoCloseable {
         return Optional.of(replacedAddress).filter(address -> !address.isEmpty());
     }
 
-    void takeOver(RegisteredInstance before) {
-        reports.takeOver(before.reports, description());
+    void inheritReports(RegisteredInstance before) {
+        reports.inherit(before.reports, description());
     }
 
     /** Records an update that the cluster has applied. */
@@ -88,7 +88,7 @@ public final class RegisteredInstance implements AutoCloseable {
     }
 
     /** Registers the instance again in its latest state, after the cluster has removed it. */
-    CompletableFuture<Void> again() {
+    CompletableFuture<Void> registerAgain() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         synchronized (this) {
             CompletableFuture<Void> running = returning;
@@ -98,7 +98,7 @@ public final class RegisteredInstance implements AutoCloseable {
             returning = done;
         }
         var unused = services.own()
-                .inTurn(name, this::register)
+                .serialized(name, this::register)
                 .thenCompose(back -> repeatReports())
                 .whenComplete((back, failure) -> {
                     if (failure == null) {
@@ -136,7 +136,7 @@ public final class RegisteredInstance implements AutoCloseable {
                 return repeat(last); // This resend may have overwritten a newer report.
             }
             if (failure != null
-                    && isOpen(GrpcErrors.fromGrpc(failure))
+                    && shouldResend(GrpcErrors.fromGrpc(failure))
                     && services.own().has(this)) {
                 services.later(PAUSE, () -> {
                     var unused = repeat(report);
@@ -147,7 +147,7 @@ public final class RegisteredInstance implements AutoCloseable {
     }
 
     /** Whether the report should be sent again after this error. */
-    private static boolean isOpen(StoreException failure) {
+    private static boolean shouldResend(StoreException failure) {
         return switch (failure.code()) {
             case INSTANCE_NOT_FOUND, CHECK_NOT_FOUND, INVALID_ARGUMENT -> false;
             default -> true;
@@ -159,11 +159,11 @@ public final class RegisteredInstance implements AutoCloseable {
         UpdateInstanceRequest.Builder change =
                 UpdateInstanceRequest.newBuilder().setRef(ref()).setDraining(true);
         return services.update(change).exceptionallyCompose(failure -> {
-            if (!isForgotten(failure)) {
+            if (!isRemovedByCluster(failure)) {
                 return CompletableFuture.failedFuture(GrpcErrors.unwrap(failure));
             }
             changed(change);
-            return again();
+            return registerAgain();
         });
     }
 
@@ -176,18 +176,18 @@ public final class RegisteredInstance implements AutoCloseable {
         reports.note(report);
         return services.send(ref(), report).exceptionallyCompose(failure -> {
             StoreException error = GrpcErrors.fromGrpc(failure);
-            if (isForgotten(error)) {
-                return again();
+            if (isRemovedByCluster(error)) {
+                return registerAgain();
             }
-            if (!isOpen(error)) {
-                reports.forget(report);
+            if (!shouldResend(error)) {
+                reports.discard(report);
             }
             return CompletableFuture.failedFuture(error);
         });
     }
 
     /** Whether the error means that the cluster has removed an instance that this client still sends heartbeats for. */
-    private boolean isForgotten(Throwable failure) {
+    private boolean isRemovedByCluster(Throwable failure) {
         StoreException error = GrpcErrors.fromGrpc(failure);
         return error.code() == ErrorCode.INSTANCE_NOT_FOUND
                 && !error.details().containsKey("replaced")
@@ -200,7 +200,7 @@ public final class RegisteredInstance implements AutoCloseable {
      * process has since registered it again.
      */
     public CompletableFuture<Boolean> deregister() {
-        return services.own().inTurn(name, () -> {
+        return services.own().serialized(name, () -> {
             RegisteredInstance present = services.own().find(name);
             services.own().remove(this);
             return present == null || present == this

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The retry rule of a traffic policy: which failures are retried, and with what backoff. */
 final class RetryRule {
-    private static final List<String> USUALLY = List.of("unavailable", "503", "connect-failure", "reset");
+    private static final List<String> DEFAULT_CONDITIONS = List.of("unavailable", "503", "connect-failure", "reset");
     private static final String NOT_CONNECTED = "connect-failure";
     private static final String RESET = "reset";
     private static final long FIRST_MS = 25;
@@ -30,7 +30,7 @@ final class RetryRule {
     private final Set<String> on;
 
     RetryRule(TrafficRetry rule) {
-        on = new TreeSet<>(rule.getOnCount() == 0 ? USUALLY : rule.getOnList());
+        on = new TreeSet<>(rule.getOnCount() == 0 ? DEFAULT_CONDITIONS : rule.getOnList());
     }
 
     /** The backoff between attempts. */
@@ -41,12 +41,12 @@ final class RetryRule {
     }
 
     /** Whether a response with this HTTP status is retried. */
-    boolean fits(int status) {
+    boolean shouldRetry(int status) {
         return on.contains(String.valueOf(status)) || on.contains(status / 100 + "xx");
     }
 
     /** Whether this exception is retried. */
-    boolean fits(Throwable failure) {
+    boolean shouldRetry(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             Status.Code code = code(cause);
             if (code != null) {

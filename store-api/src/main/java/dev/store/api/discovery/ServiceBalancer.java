@@ -21,19 +21,19 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceBalancer implements AutoCloseable {
     private final BalancerOptions options;
     private final String service;
-    private final Destinations destinations;
-    private final CallsUnderWay underWay = new CallsUnderWay();
+    private final DestinationWatcher destinations;
+    private final CircuitBreaker inFlight = new CircuitBreaker();
     private final CountDownLatch loaded = new CountDownLatch(1);
     private final CompletableFuture<ServiceState> first = new CompletableFuture<>();
     private volatile @Nullable View view;
 
     /** The current router, and the instances of each destination. */
-    private record View(Steering steering, Map<Steering.Destination, BackendSet> places) {}
+    private record View(CallRouter steering, Map<CallRouter.Destination, BackendSet> places) {}
 
     ServiceBalancer(ServicesClient services, Calls calls, String service, BalancerOptions options) {
         this.options = options;
         this.service = service;
-        this.destinations = new Destinations(services, calls, service, new Destinations.Listener() {
+        this.destinations = new DestinationWatcher(services, calls, service, new DestinationWatcher.Listener() {
                     @Override
                     public void changed() {
                         update();
@@ -49,9 +49,9 @@ public final class ServiceBalancer implements AutoCloseable {
 
     private synchronized void update() {
         View before = view;
-        Steering steering = destinations.steering();
-        Map<Steering.Destination, BackendSet> places = new HashMap<>();
-        for (Steering.Destination to : steering.destinations()) {
+        CallRouter steering = destinations.router();
+        Map<CallRouter.Destination, BackendSet> places = new HashMap<>();
+        for (CallRouter.Destination to : steering.destinations()) {
             ServiceState state = destinations.state(to.service());
             if (state != null) {
                 BackendSet known = before == null ? null : before.places.get(to);
@@ -60,7 +60,7 @@ public final class ServiceBalancer implements AutoCloseable {
                         known != null ? known : new BackendSet(to.subset().isEmpty() ? options : options.version(""));
                 place.update(
                         state.of(steering.in(to, state.instances())),
-                        steering.choosing(to, destinations.policy(to.service())));
+                        steering.balancingPolicy(to, destinations.policy(to.service())));
                 places.put(to, place);
             }
         }
@@ -107,9 +107,9 @@ public final class ServiceBalancer implements AutoCloseable {
         View known = known();
         begin(known);
         try {
-            return pick(known, known.steering.of(call).destination(), keyOf(known, call, key), null, underWay::end);
+            return pick(known, known.steering.of(call).destination(), keyOf(known, call, key), null, inFlight::end);
         } catch (RuntimeException e) {
-            underWay.end();
+            inFlight.end();
             throw e;
         }
     }
@@ -132,7 +132,7 @@ public final class ServiceBalancer implements AutoCloseable {
 
     private void begin(View known) {
         TrafficBreaker limits = known.steering.policy().getBreaker();
-        if (!underWay.begin(limits)) {
+        if (!inFlight.begin(limits)) {
             throw new StoreException(
                     ErrorCode.OVERLOADED,
                     "service: " + service + " has " + limits.getMaxRequests()
@@ -146,7 +146,7 @@ public final class ServiceBalancer implements AutoCloseable {
      *
      * @param before the previous attempt, whose instance is avoided if there is another one
      */
-    private Pick pick(View known, Steering.Destination to, String key, @Nullable Pick before, Runnable whenEnded) {
+    private Pick pick(View known, CallRouter.Destination to, String key, @Nullable Pick before, Runnable whenEnded) {
         BackendSet place = known.places.get(to);
         Backend chosen = place == null ? null : place.begin(key, before == null ? null : before.backend);
         if (place == null || chosen == null) {
@@ -177,17 +177,17 @@ public final class ServiceBalancer implements AutoCloseable {
      */
     public <T> T call(DescribedCall described, AttemptedCall<T> call) throws Exception {
         View known = known();
-        Steering.Steered steered = known.steering.of(described);
+        CallRouter.RoutingDecision steered = known.steering.of(described);
         begin(known);
         try {
-            return new SteeredCall<T>(
-                            steered.rules(), known.steering.policy().getBreaker(), underWay, options.nanoClock())
+            return new RoutedCall<T>(
+                            steered.rules(), known.steering.policy().getBreaker(), inFlight, options.nanoClock())
                     .make(
                             call,
                             before ->
                                     pick(known, steered.destination(), keyOf(known, described, ""), before, () -> {}));
         } finally {
-            underWay.end();
+            inFlight.end();
         }
     }
 

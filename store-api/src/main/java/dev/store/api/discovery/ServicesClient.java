@@ -67,8 +67,8 @@ public final class ServicesClient {
      * Returns a client whose single-service watches and balancers cache their state in a directory. While no member is
      * reachable, they start from that cache, marked as stale.
      */
-    public ServicesClient lastKnown(Path folder) {
-        return new ServicesClient(calls, folder);
+    public ServicesClient lastKnown(Path directory) {
+        return new ServicesClient(calls, directory);
     }
 
     /**
@@ -83,8 +83,8 @@ public final class ServicesClient {
     public CompletableFuture<RegisteredInstance> register(Registration registration) {
         RegisteredInstance registered = new RegisteredInstance(this, registration.instance());
         CompletableFuture<RegisteredInstance> asked = new CompletableFuture<>();
-        TakingBack takingBack = new TakingBack(this, registered);
-        var unused = own().inTurn(registered.name(), () -> send(registration.instance(), takingBack::registeredAs)
+        RegistrationRollback takingBack = new RegistrationRollback(this, registered);
+        var unused = own().serialized(registered.name(), () -> send(registration.instance(), takingBack::registeredAs)
                         .thenAccept(response -> {
                             registered.registered(response);
                             own().take(registered);
@@ -138,7 +138,7 @@ public final class ServicesClient {
     /** Deregisters an instance, regardless of which process registered it. Returns false if it did not exist. */
     public CompletableFuture<Boolean> deregister(String service, String node, String id) {
         InstanceRef ref = ref(service, node, id);
-        return own().inTurn(ref, () -> {
+        return own().serialized(ref, () -> {
             RegisteredInstance own = own().find(ref);
             if (own != null) {
                 own.letGo();
@@ -147,7 +147,7 @@ public final class ServicesClient {
         });
     }
 
-    /** Deregisters an instance. Must be called through {@link OwnInstances#inTurn}. */
+    /** Deregisters an instance. Must be called through {@link OwnInstances#serialized}. */
     CompletableFuture<Boolean> remove(InstanceRef ref) {
         return remove(ref, operation -> {});
     }
@@ -210,10 +210,10 @@ public final class ServicesClient {
             String service, String node, String id, String check, Health health, String output) {
         InstanceRef ref = ref(service, node, id);
         RegisteredInstance own = own().find(ref);
-        return own == null ? send(ref, new Reports.Report(check, health, output)) : own.report(check, health, output);
+        return own == null ? send(ref, new CheckReports.Report(check, health, output)) : own.report(check, health, output);
     }
 
-    CompletableFuture<Void> send(InstanceRef ref, Reports.Report report) {
+    CompletableFuture<Void> send(InstanceRef ref, CheckReports.Report report) {
         UpdateCheckRequest.Builder request = UpdateCheckRequest.newBuilder()
                 .setNamespace(calls.namespace())
                 .setRef(ref)
@@ -347,19 +347,19 @@ public final class ServicesClient {
         return follow(service, listener);
     }
 
-    Following follow(String service, ServiceListener listener) {
-        Path folder = lastKnown;
-        return new Following(
+    ResumableServiceWatch follow(String service, ServiceListener listener) {
+        Path directory = lastKnown;
+        return new ResumableServiceWatch(
                         calls,
                         WatchServicesRequest.newBuilder().setService(service).build(),
                         listener,
-                        folder == null ? null : new LastKnownFile(folder, calls.namespace(), service))
+                        directory == null ? null : new ServiceCacheFile(directory, calls.namespace(), service))
                 .start();
     }
 
     /** Watches all services of the namespace with all their instances. */
     public ServiceWatch watchAll(ServiceListener listener) {
-        return new Following(
+        return new ResumableServiceWatch(
                         calls,
                         WatchServicesRequest.newBuilder().setAllInstances(true).build(),
                         listener,
@@ -369,7 +369,7 @@ public final class ServicesClient {
 
     /** Watches the list of services, without their instances. */
     public ServiceWatch watchNames(ServiceListener listener) {
-        return new Following(
+        return new ResumableServiceWatch(
                         calls, WatchServicesRequest.newBuilder().setNames(true).build(), listener, null)
                 .start();
     }

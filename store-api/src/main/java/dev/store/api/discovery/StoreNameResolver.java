@@ -47,12 +47,12 @@ final class StoreNameResolver extends NameResolver {
     private final Args args;
     private final Lookup lookup;
     private final Calls calls;
-    private final CallsUnderWay underWay = new CallsUnderWay();
+    private final CircuitBreaker inFlight = new CircuitBreaker();
     private final Object showing = new Object();
-    private @Nullable Destinations destinations;
+    private @Nullable DestinationWatcher destinations;
     private @Nullable Listener2 listener;
-    private @Nullable ChannelRules rules;
-    private @Nullable Steering ruled;
+    private @Nullable PolicyConfigSelector rules;
+    private @Nullable CallRouter ruled;
     private boolean lookupIsSet;
     private boolean closed;
 
@@ -75,11 +75,11 @@ final class StoreNameResolver extends NameResolver {
         StoreClient scoped = target.namespace().isEmpty() ? client : client.namespace(target.namespace());
         synchronized (this) {
             listener = told;
-            destinations = new Destinations(
-                            scoped.services(), scoped.calls(), target.service(), new Destinations.Listener() {
+            destinations = new DestinationWatcher(
+                            scoped.services(), scoped.calls(), target.service(), new DestinationWatcher.Listener() {
                                 @Override
                                 public void changed() {
-                                    show();
+                                    publish();
                                 }
 
                                 @Override
@@ -113,7 +113,7 @@ final class StoreNameResolver extends NameResolver {
             synchronized (this) {
                 lookupIsSet = false;
             }
-            show();
+            publish();
         }));
     }
 
@@ -121,14 +121,14 @@ final class StoreNameResolver extends NameResolver {
      * Publishes the current state to the channel. May block. Runs are serialized, so that the newest state is published
      * last.
      */
-    private void show() {
+    private void publish() {
         synchronized (showing) {
-            showNow();
+            publishNow();
         }
     }
 
-    private void showNow() {
-        Destinations from;
+    private void publishNow() {
+        DestinationWatcher from;
         Listener2 to;
         synchronized (this) {
             from = destinations;
@@ -141,33 +141,33 @@ final class StoreNameResolver extends NameResolver {
         if (known == null) {
             return;
         }
-        Steering steering = target.balancingOfChannel() ? Steering.none(target.service()) : from.steering();
+        CallRouter router = target.balancingOfChannel() ? CallRouter.none(target.service()) : from.router();
         Places places = new Places();
-        Map<Steering.Destination, ChannelPlan.Part> parts = new HashMap<>();
-        for (Steering.Destination destination : steering.destinations()) {
+        Map<CallRouter.Destination, ChannelRouting.Part> parts = new HashMap<>();
+        for (CallRouter.Destination destination : router.destinations()) {
             ServiceState state = from.state(destination.service());
             if (state != null) {
-                ServicePolicy policy = steering.choosing(destination, from.policy(destination.service()));
+                ServicePolicy policy = router.balancingPolicy(destination, from.policy(destination.service()));
                 Set<String> instances = places.add(selection(destination, policy, state)
-                        .of(steering.in(destination, state.instances()), one -> one, one -> false));
+                        .of(router.in(destination, state.instances()), one -> one, one -> false));
                 parts.put(
                         destination,
-                        new ChannelPlan.Part(instances, policy, places.nobody(destination.toString(), state)));
+                        new ChannelRouting.Part(instances, policy, places.noInstanceMessage(destination.toString(), state)));
             }
         }
         if (!places.unresolved.isEmpty()) {
             refresh();
         }
         if (target.balancingOfChannel() && places.found.isEmpty()) {
-            Status noInstances = Status.UNAVAILABLE.withDescription(places.nobody(target.service(), known));
+            Status noInstances = Status.UNAVAILABLE.withDescription(places.noInstanceMessage(target.service(), known));
             args.getSynchronizationContext().execute(() -> to.onError(noInstances));
             return;
         }
-        ResolutionResult result = result(steering, new ChannelPlan(steering, parts), places);
+        ResolutionResult result = result(router, new ChannelRouting(router, parts), places);
         args.getSynchronizationContext().execute(() -> to.onResult(result));
     }
 
-    private InstanceSelection selection(Steering.Destination to, ServicePolicy policy, ServiceState state) {
+    private InstanceSelection selection(CallRouter.Destination to, ServicePolicy policy, ServiceState state) {
         ResolveRequest wanted = target.query().request();
         return new InstanceSelection(
                 policy,
@@ -187,7 +187,7 @@ final class StoreNameResolver extends NameResolver {
         Set<String> add(List<ServiceInstance> instances) {
             Set<String> names = new HashSet<>();
             for (ServiceInstance instance : instances) {
-                String name = ChannelPlan.nameOf(instance);
+                String name = ChannelRouting.nameOf(instance);
                 if (!instance.hasPort(target.port())) {
                     continue;
                 }
@@ -209,7 +209,7 @@ final class StoreNameResolver extends NameResolver {
             return names;
         }
 
-        String nobody(String of, ServiceState state) {
+        String noInstanceMessage(String of, ServiceState state) {
             String what = state.known() ? "no available instance" : "no such service";
             return "service: " + of + ": "
                     + (unresolved.isEmpty() ? what : "cannot resolve the host names " + unresolved) + " at revision "
@@ -218,17 +218,17 @@ final class StoreNameResolver extends NameResolver {
     }
 
     @SuppressWarnings("deprecation") // The oldest supported gRPC versions lack setAddressesOrError.
-    private ResolutionResult result(Steering steering, ChannelPlan plan, Places places) {
+    private ResolutionResult result(CallRouter router, ChannelRouting plan, Places places) {
         ResolutionResult.Builder result =
                 ResolutionResult.newBuilder().setAddresses(List.copyOf(places.found.values()));
         if (target.balancingOfChannel()) {
             return result.build();
         }
-        Attributes.Builder attributes = Attributes.newBuilder().set(ChannelPlan.KEY, plan);
+        Attributes.Builder attributes = Attributes.newBuilder().set(ChannelRouting.KEY, plan);
         Map<String, Object> config = new HashMap<>(BY_WEIGHT);
-        if (steering.steers()) {
-            attributes.set(InternalConfigSelector.KEY, rules(steering));
-            config.put("retryThrottling", ChannelRules.throttling(steering.policy()));
+        if (router.hasPolicy()) {
+            attributes.set(InternalConfigSelector.KEY, rules(router));
+            config.put("retryThrottling", PolicyConfigSelector.throttling(router.policy()));
         }
         return result.setAttributes(attributes.build())
                 .setServiceConfig(args.getServiceConfigParser().parseServiceConfig(config))
@@ -236,12 +236,12 @@ final class StoreNameResolver extends NameResolver {
     }
 
     /** The config selector of a policy, created once per policy. */
-    private synchronized ChannelRules rules(Steering steering) {
-        ChannelRules made = rules;
-        if (made == null || ruled != steering) {
-            made = new ChannelRules(steering, underWay, args.getServiceConfigParser());
+    private synchronized PolicyConfigSelector rules(CallRouter router) {
+        PolicyConfigSelector made = rules;
+        if (made == null || ruled != router) {
+            made = new PolicyConfigSelector(router, inFlight, args.getServiceConfigParser());
             rules = made;
-            ruled = steering;
+            ruled = router;
         }
         return made;
     }
@@ -257,7 +257,7 @@ final class StoreNameResolver extends NameResolver {
 
     @Override
     public void shutdown() {
-        Destinations open;
+        DestinationWatcher open;
         synchronized (this) {
             closed = true;
             open = destinations;

@@ -87,7 +87,7 @@ class BackendSetTest {
     }
 
     @Test
-    void chanceIsFair() {
+    void randomSelectionIsUniform() {
         assertThat(spread(set(Balancing.RANDOM, NONE, instance("a"), instance("b"), instance("c")), 30_000)
                         .values())
                 .allSatisfy(count -> assertThat(count).isBetween(9_700, 10_300));
@@ -107,7 +107,7 @@ class BackendSetTest {
     }
 
     @Test
-    void changedWeightsHoldAtOnce() {
+    void changedWeightsApplyImmediately() {
         BackendSet set = set(
                 Balancing.WEIGHTED,
                 NONE,
@@ -140,7 +140,7 @@ class BackendSetTest {
     }
 
     @Test
-    void oneThatNeverAnswersIsCalledOnlyOnceInAWhile() {
+    void anUnresponsiveInstanceIsCalledOnlyOccasionally() {
         BackendSet set = set(Balancing.PEAK_EWMA, NONE, instance("a"), instance("b"), instance("hangs"));
         int hanging = 0;
         for (int i = 0; i < 1_000; i++) {
@@ -156,19 +156,19 @@ class BackendSetTest {
     }
 
     @Test
-    void burstDoesNotAllMeetOneThatIsNew() {
+    void aBurstDoesNotAllGoToANewInstance() {
         BackendSet set = set(Balancing.PEAK_EWMA, NONE, instance("a"), instance("b"));
         spread(set, 20);
         set.update(state(false, instance("a"), instance("b"), instance("new")), NONE);
-        Map<String, Integer> underWay = new TreeMap<>();
+        Map<String, Integer> inFlight = new TreeMap<>();
         for (int i = 0; i < 300; i++) {
-            underWay.merge(Objects.requireNonNull(set.begin("")).instance().id(), 1, Integer::sum);
+            inFlight.merge(Objects.requireNonNull(set.begin("")).instance().id(), 1, Integer::sum);
         }
-        assertThat(underWay.get("new")).isBetween(1, 150);
+        assertThat(inFlight.get("new")).isBetween(1, 150);
     }
 
     @Test
-    void oneThatIsStartingIsNotCalledWhateverHasBecomeOfTheOthers() {
+    void aStartingInstanceIsNotCalledEvenUnderProtection() {
         ServiceInstance starting =
                 new ServiceInstance(instance("new", 0, "", HealthStatus.HEALTH_STATUS_CRITICAL).state().toBuilder()
                         .addChecks(CheckState.newBuilder().setName("ready").setNeverWell(true))
@@ -180,7 +180,7 @@ class BackendSetTest {
     }
 
     @Test
-    void newProcessIsNotLeftOutForWhatTheOneBeforeHasDone() {
+    void aNewProcessDoesNotInheritAnEjection() {
         BackendSet set = set(Balancing.ROUND_ROBIN, NONE, instance("a"), instance("b"), instance("c"));
         fail(set, "a", 5);
         assertThat(spread(set, 30)).doesNotContainKey("a");
@@ -193,7 +193,7 @@ class BackendSetTest {
     }
 
     @Test
-    void callsUnderWayKeepFurtherOnesAway() {
+    void anInstanceWithCallsInFlightGetsFewerCalls() {
         BackendSet set = set(Balancing.LEAST_REQUESTS, NONE, instance("a"), instance("b"));
         Backend stuck = Objects.requireNonNull(set.begin(""));
 
@@ -216,7 +216,7 @@ class BackendSetTest {
     }
 
     @Test
-    void equalKeysMeetTheSameInstanceAndFewMoveWhenOneGoes() {
+    void equalKeysMapToTheSameInstanceAndFewMoveOnRemoval() {
         ServiceInstance[] five = {instance("a"), instance("b"), instance("c"), instance("d"), instance("e")};
         BackendSet set = set(Balancing.CONSISTENT_HASH, NONE, five);
         Map<String, String> homes = new TreeMap<>();
@@ -302,18 +302,18 @@ class BackendSetTest {
     }
 
     @Test
-    void hotKeyOverloadsNobody() {
+    void aHotKeyOverloadsNoInstance() {
         BackendSet set =
                 set(Balancing.CONSISTENT_HASH, NONE, instance("a"), instance("b"), instance("c"), instance("d"));
-        Map<String, Integer> underWay = new TreeMap<>();
+        Map<String, Integer> inFlight = new TreeMap<>();
         List<Backend> called = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             called.add(Objects.requireNonNull(set.begin("hot")));
-            underWay.merge(called.get(i).instance().id(), 1, Integer::sum);
+            inFlight.merge(called.get(i).instance().id(), 1, Integer::sum);
         }
 
         // A quarter above the fair share of 25, rounded up.
-        assertThat(underWay.values()).allSatisfy(count -> assertThat(count).isLessThanOrEqualTo(32));
+        assertThat(inFlight.values()).allSatisfy(count -> assertThat(count).isLessThanOrEqualTo(32));
 
         called.forEach(backend -> set.end(backend, true, 1));
         assertThat(set.begin("hot"))
@@ -325,7 +325,7 @@ class BackendSetTest {
     }
 
     @Test
-    void ownZoneIsPreferredWhileItIsWell() {
+    void theLocalZoneIsPreferredWhileItIsHealthy() {
         ServiceInstance a = instance("a", 0, "z1", HealthStatus.HEALTH_STATUS_PASSING);
         ServiceInstance b = instance("b", 0, "z2", HealthStatus.HEALTH_STATUS_PASSING);
         BackendSet set = set(options(Balancing.ROUND_ROBIN).inZone("z1", ""), NONE, a, b);
@@ -412,7 +412,7 @@ class BackendSetTest {
     }
 
     @Test
-    void policyGoesBeforeTheCallersChoice() {
+    void thePolicyOverridesTheCallersAlgorithm() {
         BackendSet set = set(Balancing.RANDOM, NONE, instance("a"), instance("b"));
         set.update(
                 state(false, instance("a"), instance("b")),

@@ -161,7 +161,7 @@ class StoreNameResolverTest {
     }
 
     @Test
-    void channelThatHasLostAConnectionIsToldWhatIsBehindTheNamesNow() throws InterruptedException {
+    void hostNamesAreResolvedAgainAfterALostConnection() throws InterruptedException {
         names = Map.of("c", "127.0.0.4");
         NameResolver resolver = resolver("store:///s?version=2");
         assertThat(next()).containsExactly("127.0.0.4");
@@ -174,7 +174,7 @@ class StoreNameResolverTest {
     }
 
     @Test
-    void errorNamesWhatCannotBeLookedUp() throws InterruptedException {
+    void theErrorNamesUnresolvedHosts() throws InterruptedException {
         NameResolver resolver = resolver("store:///s?version=2&balancing=channel");
         assertThat(next()).singleElement().asString().contains("cannot resolve the host names [c]");
         resolver.shutdown();

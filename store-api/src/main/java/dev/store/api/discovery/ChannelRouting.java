@@ -9,17 +9,17 @@ import java.util.Set;
  * The routing data that the name resolver passes to a channel's balancer: the router, and the instances of each
  * destination.
  */
-record ChannelPlan(Steering steering, Map<Steering.Destination, Part> parts) {
-    static final Attributes.Key<ChannelPlan> KEY = Attributes.Key.create("dev.store.api.discovery.plan");
+record ChannelRouting(CallRouter router, Map<CallRouter.Destination, Part> parts) {
+    static final Attributes.Key<ChannelRouting> KEY = Attributes.Key.create("dev.store.api.discovery.plan");
 
     /**
      * The instances of one destination.
      *
      * @param instances their names, as {@link #nameOf} returns them
      * @param policy the policy that selects among them
-     * @param nobody the error message if there are none
+     * @param noInstanceMessage the error message if there are none
      */
-    record Part(Set<String> instances, ServicePolicy policy, String nobody) {}
+    record Part(Set<String> instances, ServicePolicy policy, String noInstanceMessage) {}
 
     /** A name for an instance that is unique across services. */
     static String nameOf(ServiceInstance instance) {

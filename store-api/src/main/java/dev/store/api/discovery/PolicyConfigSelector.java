@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  * destination, timeout and retries. It uses the same internal API as grpc-java's xDS support, which is the only one
  * that sees the headers before a call's deadline is set.
  */
-final class ChannelRules extends InternalConfigSelector {
+final class PolicyConfigSelector extends InternalConfigSelector {
     /** The call option that carries the routing state of a call. */
-    static final CallOptions.Key<Way> WAY = CallOptions.Key.create("dev.store.api.discovery.way");
+    static final CallOptions.Key<CallRouting> ROUTING = CallOptions.Key.create("dev.store.api.discovery.way");
 
     /**
      * The size of gRPC's retry token bucket, which allows an initial burst of failures before the retry budget applies.
@@ -40,28 +40,28 @@ final class ChannelRules extends InternalConfigSelector {
 
     private static final int DEFAULT_BUDGET_PERCENT = 20;
 
-    private final Steering steering;
-    private final CallsUnderWay underWay;
+    private final CallRouter router;
+    private final CircuitBreaker inFlight;
     private final IdentityHashMap<TrafficRules, Object> configs = new IdentityHashMap<>();
 
     /** The routing state of one call, shared by all its attempts. */
-    static final class Way {
-        final Steering by;
-        final Steering.Destination to;
+    static final class CallRouting {
+        final CallRouter by;
+        final CallRouter.Destination to;
         final String key;
         volatile @Nullable Backend last;
 
-        Way(Steering by, Steering.Destination to, String key) {
+        CallRouting(CallRouter by, CallRouter.Destination to, String key) {
             this.by = by;
             this.to = to;
             this.key = key;
         }
     }
 
-    ChannelRules(Steering steering, CallsUnderWay underWay, ServiceConfigParser parser) {
-        this.steering = steering;
-        this.underWay = underWay;
-        for (TrafficRules rules : steering.rules()) {
+    PolicyConfigSelector(CallRouter router, CircuitBreaker inFlight, ServiceConfigParser parser) {
+        this.router = router;
+        this.inFlight = inFlight;
+        for (TrafficRules rules : router.rules()) {
             Object config = parser.parseServiceConfig(Map.of("methodConfig", List.of(methodConfig(rules))))
                     .getConfig();
             if (config != null) {
@@ -114,21 +114,21 @@ final class ChannelRules extends InternalConfigSelector {
     @Override
     public Result selectConfig(PickSubchannelArgs args) {
         TrafficCall call = new GrpcCall(args);
-        Steering.Steered steered = steering.of(call);
+        CallRouter.RoutingDecision steered = router.of(call);
         Object config = configs.get(steered.rules());
         if (config == null) {
             return Result.forError(Status.INTERNAL.withDescription(
                     "traffic policy: gRPC does not accept these rules: " + steered.rules()));
         }
-        if (!underWay.begin(steering.policy().getBreaker())) {
+        if (!inFlight.begin(router.policy().getBreaker())) {
             return Result.forError(Status.UNAVAILABLE.withDescription(
-                    "calls in flight: " + steering.policy().getBreaker().getMaxRequests()
+                    "calls in flight: " + router.policy().getBreaker().getMaxRequests()
                             + " (expected: fewer; the circuit breaker of the service's traffic policy"
                             + " allows no more)"));
         }
         return Result.newBuilder()
                 .setConfig(config)
-                .setInterceptor(new Counted(new Way(steering, steered.destination(), steering.key(call))))
+                .setInterceptor(new Counted(new CallRouting(router, steered.destination(), router.key(call))))
                 .build();
     }
 
@@ -157,23 +157,23 @@ final class ChannelRules extends InternalConfigSelector {
 
     /** Attaches the routing state to a call, and decrements the in-flight count when the call closes. */
     private final class Counted implements ClientInterceptor {
-        private final Way way;
+        private final CallRouting way;
 
-        Counted(Way way) {
+        Counted(CallRouting way) {
             this.way = way;
         }
 
         @Override
         public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
             return new ForwardingClientCall.SimpleForwardingClientCall<>(
-                    next.newCall(method, options.withOption(WAY, way))) {
+                    next.newCall(method, options.withOption(ROUTING, way))) {
                 @Override
                 public void start(Listener<A> listener, Metadata headers) {
                     super.start(
                             new ForwardingClientCallListener.SimpleForwardingClientCallListener<>(listener) {
                                 @Override
                                 public void onClose(Status status, Metadata trailers) {
-                                    underWay.end();
+                                    inFlight.end();
                                     super.onClose(status, trailers);
                                 }
                             },

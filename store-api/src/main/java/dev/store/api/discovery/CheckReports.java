@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The last report of each check of one instance, kept to be resent if the instance must be registered again.
  * Thread-safe.
  */
-final class Reports {
+final class CheckReports {
     record Report(String check, Health health, String output) {}
 
     private final Map<String, Report> last = new LinkedHashMap<>();
@@ -21,7 +21,7 @@ final class Reports {
     }
 
     /** Discards a report that the cluster rejected. */
-    synchronized void forget(Report report) {
+    synchronized void discard(Report report) {
         last.remove(report.check, report);
     }
 
@@ -34,7 +34,7 @@ final class Reports {
     }
 
     /** Inherits the reports of an earlier registration, for the checks that the instance still has. */
-    void takeOver(Reports before, Instance now) {
+    void inherit(CheckReports before, Instance now) {
         for (Report report : before.all()) {
             for (Check check : now.getChecksList()) {
                 if (check.hasReported() && check.getName().equals(report.check)) {

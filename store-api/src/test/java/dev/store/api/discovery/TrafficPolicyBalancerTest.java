@@ -28,14 +28,14 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests calls through a {@link ServiceBalancer} with a traffic policy. */
 @Timeout(60)
-class SteeredBalancerTest {
-    private SteeringMember member;
+class TrafficPolicyBalancerTest {
+    private FakeTrafficMember member;
     private StoreClient client;
     private final List<ServiceBalancer> balancers = new ArrayList<>();
 
     @BeforeEach
     void start() throws IOException {
-        member = new SteeringMember(true)
+        member = new FakeTrafficMember(true)
                 .with("payments", "1", 81)
                 .with("payments", "1", 82)
                 .with("payments", "2", 83)
@@ -103,7 +103,7 @@ class SteeredBalancerTest {
     }
 
     @Test
-    void aCallIsSavedByAnotherInstanceWhenItsOwnHasDied() throws Exception {
+    void aCallIsRetriedOnAnotherInstanceWhenTheFirstIsDown() throws Exception {
         ServiceBalancer payments = follow(TrafficPolicy.newBuilder()
                 .setRules(TrafficRules.newBuilder()
                         .setTimeoutMs(10_000)
@@ -125,7 +125,7 @@ class SteeredBalancerTest {
     }
 
     @Test
-    void anAnswerThatThePolicyDoesNotWantIsAskedForAgainAndTheLastOneCounts() throws Exception {
+    void aRetryableStatusIsRetriedAndTheLastResponseIsReturned() throws Exception {
         ServiceBalancer payments = follow(TrafficPolicy.newBuilder()
                 .setRules(TrafficRules.newBuilder()
                         .setRetry(TrafficRetry.newBuilder().setAttempts(3).setBackoffMs(1))));
@@ -163,7 +163,7 @@ class SteeredBalancerTest {
     }
 
     @Test
-    void aPolicyThatIsPushedHoldsAlsoWhereItLeadsToAnotherService() throws Exception {
+    void aPushedPolicyAppliesEvenIfItRoutesToAnotherService() throws Exception {
         ServiceBalancer payments =
                 follow(subsets().addRoutes(TrafficRoute.newBuilder().addTargets(target("v1", 100))));
         assertThat(versionCalled(payments, DescribedCall.UNKNOWN)).isEqualTo("1");
@@ -179,8 +179,8 @@ class SteeredBalancerTest {
     }
 
     @Test
-    void aMemberThatKnowsNoPoliciesIsObeyedAsBefore() throws Exception {
-        try (SteeringMember old = new SteeringMember(false).with("payments", "1", 81);
+    void balancingWorksWithAMemberWithoutPolicySupport() throws Exception {
+        try (FakeTrafficMember old = new FakeTrafficMember(false).with("payments", "1", 81);
                 StoreClient asking = old.client()) {
             ServiceBalancer payments = asking.services().balancer("payments", BalancerOptions.DEFAULT);
 

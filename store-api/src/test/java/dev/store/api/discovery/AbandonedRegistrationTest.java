@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests the rollback of a registration that its caller has abandoned. */
 @Timeout(60)
-class GivenUpRegistrationTest {
+class AbandonedRegistrationTest {
     /** A fake service that lets the test respond to registrations, and finds nothing to deregister. */
     private static final class Slow extends DiscoveryGrpc.DiscoveryImplBase {
         private final BlockingQueue<Waiting> registrations = new LinkedBlockingQueue<>();
@@ -80,7 +80,7 @@ class GivenUpRegistrationTest {
     }
 
     @Test
-    void registrationThatWasRefusedIsNotTakenBack() throws InterruptedException {
+    void aRejectedRegistrationIsNotRolledBack() throws InterruptedException {
         ServicesClient services = client.services();
         register("1").cancel(true);
         CompletableFuture<Boolean> next = services.deregister("s", "h", "1");
@@ -93,7 +93,7 @@ class GivenUpRegistrationTest {
     }
 
     @Test
-    void registrationThatMayStillComeIsRemovedAfterTheMembersHaveBeenToldToRefuseIt() throws Exception {
+    void aRegistrationInFlightIsRemovedAfterItsNumberIsAcknowledged() throws Exception {
         var unused = register("older");
         Slow.Waiting older = slow.registrations.take();
         register("1").cancel(true);

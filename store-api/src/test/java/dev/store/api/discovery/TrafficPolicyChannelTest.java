@@ -1,8 +1,8 @@
 package dev.store.api.discovery;
 
-import static dev.store.api.discovery.SteeredBalancerTest.forBeta;
-import static dev.store.api.discovery.SteeredBalancerTest.subsets;
-import static dev.store.api.discovery.SteeredBalancerTest.target;
+import static dev.store.api.discovery.TrafficPolicyBalancerTest.forBeta;
+import static dev.store.api.discovery.TrafficPolicyBalancerTest.subsets;
+import static dev.store.api.discovery.TrafficPolicyBalancerTest.target;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
@@ -45,10 +45,10 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests calls on a gRPC channel with a traffic policy, against real servers. */
 @Timeout(60)
-class SteeredChannelTest {
+class TrafficPolicyChannelTest {
     private final List<Server> servers = new ArrayList<>();
     private final AtomicInteger failing = new AtomicInteger();
-    private SteeringMember member;
+    private FakeTrafficMember member;
     private StoreClient client;
     private StoreNameResolverProvider names;
     private final List<ManagedChannel> channels = new ArrayList<>();
@@ -62,24 +62,24 @@ class SteeredChannelTest {
         }
 
         @Override
-        public void get(GetRequest request, StreamObserver<GetResponse> answer) {
+        public void get(GetRequest request, StreamObserver<GetResponse> response) {
             if (failing.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
-                answer.onError(Status.UNAVAILABLE.asRuntimeException());
+                response.onError(Status.UNAVAILABLE.asRuntimeException());
                 return;
             }
-            answer.onNext(GetResponse.newBuilder()
+            response.onNext(GetResponse.newBuilder()
                     .setHeader(ResponseHeader.newBuilder().setRevision(version))
                     .build());
-            answer.onCompleted();
+            response.onCompleted();
         }
 
         @Override
-        public void put(PutRequest request, StreamObserver<PutResponse> answer) {}
+        public void put(PutRequest request, StreamObserver<PutResponse> response) {}
     }
 
     @BeforeEach
     void start() throws IOException {
-        member = new SteeringMember(true);
+        member = new FakeTrafficMember(true);
         for (int version : new int[] {1, 1, 2}) {
             Server server = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
                     .addService(new Instance(version))
@@ -115,18 +115,18 @@ class SteeredChannelTest {
     }
 
     @Test
-    void callsUnderWayAreAnsweredWhicheverPolicyTheyMeet() {
+    void callsInFlightSucceedAcrossPolicyChanges() {
         KVGrpc.KVBlockingStub payments = follow(onlyTo("v1"));
         KVGrpc.KVFutureStub calls = KVGrpc.newFutureStub(payments.getChannel());
         for (int i = 0; i < 50; i++) {
-            List<ListenableFuture<GetResponse>> underWay = new ArrayList<>();
+            List<ListenableFuture<GetResponse>> inFlight = new ArrayList<>();
             for (int call = 0; call < 20; call++) {
-                underWay.add(calls.get(GetRequest.getDefaultInstance()));
+                inFlight.add(calls.get(GetRequest.getDefaultInstance()));
                 if (call == 5) {
                     member.publish(onlyTo(i % 2 == 0 ? "v2" : "v1"));
                 }
             }
-            assertThat(underWay).allSatisfy(call -> assertThat(
+            assertThat(inFlight).allSatisfy(call -> assertThat(
                             call.get(30, TimeUnit.SECONDS).getHeader().getRevision())
                     .isPositive());
         }
@@ -145,7 +145,7 @@ class SteeredChannelTest {
     }
 
     @Test
-    void callsGoWhereWeightsAndHeadersSendThemAndAChangeIsObeyed() throws Exception {
+    void callsAreRoutedByWeightsAndHeadersAndChangesApply() throws Exception {
         KVGrpc.KVBlockingStub payments = follow(subsets()
                 .addRoutes(forBeta())
                 .addRoutes(TrafficRoute.newBuilder()
@@ -176,7 +176,7 @@ class SteeredChannelTest {
     }
 
     @Test
-    void aCallThatFailsIsMadeAgainAndOneThatIsNotAnsweredEnds() {
+    void aFailedCallIsRetriedAndAHangingCallTimesOut() {
         KVGrpc.KVBlockingStub payments = follow(TrafficPolicy.newBuilder()
                 .setRules(TrafficRules.newBuilder()
                         .setTimeoutMs(2_000)
@@ -192,7 +192,7 @@ class SteeredChannelTest {
     }
 
     @Test
-    void aRuleForAnswersByHttpLeavesCallsOfGrpcAlone() {
+    void aRetryRuleForHttpStatusesDoesNotAffectGrpcCalls() {
         KVGrpc.KVBlockingStub payments = follow(TrafficPolicy.newBuilder()
                 .setRules(TrafficRules.newBuilder()
                         .setRetry(TrafficRetry.newBuilder().setAttempts(3).addOn("500"))));
@@ -205,7 +205,7 @@ class SteeredChannelTest {
         KVGrpc.KVBlockingStub payments = follow(TrafficPolicy.newBuilder()
                 .setBreaker(TrafficBreaker.newBuilder().setMaxRequests(1)));
         version(payments);
-        var underWay = KVGrpc.newFutureStub(payments.getChannel()).put(PutRequest.getDefaultInstance());
+        var inFlight = KVGrpc.newFutureStub(payments.getChannel()).put(PutRequest.getDefaultInstance());
 
         assertThatThrownBy(() -> version(payments))
                 .isInstanceOfSatisfying(
@@ -213,14 +213,14 @@ class SteeredChannelTest {
                         refused -> assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE))
                 .hasMessageContaining("traffic policy");
 
-        underWay.cancel(true);
+        inFlight.cancel(true);
         while (!isAnswered(payments)) {
             Thread.onSpinWait();
         }
     }
 
     @Test
-    void aSubsetWithoutInstancesIsSaidToHaveNone() {
+    void anEmptySubsetIsNamedInTheError() {
         KVGrpc.KVBlockingStub payments = follow(subsets()
                 .addSubsets(TrafficSubset.newBuilder().setName("v3").setVersion("3"))
                 .addRoutes(TrafficRoute.newBuilder().addTargets(target("v3", 100))));

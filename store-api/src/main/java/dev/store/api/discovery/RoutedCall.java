@@ -11,10 +11,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a call with the retries and timeouts of a traffic policy. Used by one thread. */
-final class SteeredCall<T> {
+final class RoutedCall<T> {
     private final TrafficRules rules;
     private final TrafficBreaker limits;
-    private final CallsUnderWay underWay;
+    private final CircuitBreaker inFlight;
     private final LongSupplier nanoClock;
     private final RetryRule retry;
     private final Backoff pauses;
@@ -23,11 +23,11 @@ final class SteeredCall<T> {
     private ServiceBalancer.@Nullable Pick last;
     private int status;
 
-    SteeredCall(TrafficRules rules, TrafficBreaker limits, CallsUnderWay underWay, LongSupplier nanoClock) {
+    RoutedCall(TrafficRules rules, TrafficBreaker limits, CircuitBreaker inFlight, LongSupplier nanoClock) {
         TrafficRetry rule = rules.getRetry();
         this.rules = rules;
         this.limits = limits;
-        this.underWay = underWay;
+        this.inFlight = inFlight;
         this.nanoClock = nanoClock;
         this.retry = new RetryRule(rule);
         this.pauses = RetryRule.pauses(rule);
@@ -45,12 +45,12 @@ final class SteeredCall<T> {
         for (int number = 1; ; number++) {
             status = 0;
             try {
-                T answer = attempt(number, call, choose);
-                if (number >= most || !retry.fits(status) || !mayRepeat(number)) {
-                    return answer;
+                T response = attempt(number, call, choose);
+                if (number >= most || !retry.shouldRetry(status) || !mayRepeat(number)) {
+                    return response;
                 }
             } catch (Exception e) {
-                if (number >= most || !retry.fits(e) || !mayRepeat(number)) {
+                if (number >= most || !retry.shouldRetry(e) || !mayRepeat(number)) {
                     throw e;
                 }
             }
@@ -65,19 +65,19 @@ final class SteeredCall<T> {
             last = pick;
             try {
                 Attempt attempt = new Attempt(pick.instance(), number, timeout());
-                T answer = call.make(attempt);
+                T response = call.make(attempt);
                 status = attempt.status();
                 if (status < 500) {
                     pick.succeeded();
                 }
-                return answer;
+                return response;
             } finally {
                 // Does nothing if success was already reported.
                 pick.failed();
             }
         } finally {
             if (number > 1) {
-                underWay.repeated();
+                inFlight.endRetry();
             }
         }
     }
@@ -88,7 +88,7 @@ final class SteeredCall<T> {
         if (rules.getTimeoutMs() > 0 && leftNanos() <= pause) {
             return false;
         }
-        if (!underWay.repeat(limits, rules.getRetry())) {
+        if (!inFlight.beginRetry(limits, rules.getRetry())) {
             return false;
         }
         try {
@@ -96,7 +96,7 @@ final class SteeredCall<T> {
             return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            underWay.repeated();
+            inFlight.endRetry();
             return false;
         }
     }

@@ -8,19 +8,19 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Tests that calls with the same key are serialized. */
-class TurnsTest {
-    private final Turns<String> turns = new Turns<>();
+class KeyedSerializerTest {
+    private final KeyedSerializer<String> turns = new KeyedSerializer<>();
     private final List<String> made = new ArrayList<>();
 
-    private CompletableFuture<Void> take(String thing, String call, CompletableFuture<Void> answer) {
-        return turns.take(thing, () -> {
+    private CompletableFuture<Void> take(String thing, String call, CompletableFuture<Void> response) {
+        return turns.submit(thing, () -> {
             made.add(call);
-            return answer;
+            return response;
         });
     }
 
     @Test
-    void callsAboutOneThingWaitForEachOtherAlsoWhenOneFailsOrIsGivenUp() {
+    void callsWithOneKeyAreSerializedEvenIfOneFailsOrIsCancelled() {
         CompletableFuture<Void> first = new CompletableFuture<>();
         CompletableFuture<Void> second = new CompletableFuture<>();
         var unused = take("a", "first", first);

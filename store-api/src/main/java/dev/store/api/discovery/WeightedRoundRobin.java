@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
  * proportional to its weight. The initial phases are random, so that clients that start together are not synchronized.
  * Not thread-safe.
  */
-final class Shares<T> {
+final class WeightedRoundRobin<T> {
     private record Turn<T>(double due, double period, T of) {}
 
     private final PriorityQueue<Turn<T>> turns = new PriorityQueue<>(Comparator.comparingDouble(Turn::due));
@@ -21,7 +21,7 @@ final class Shares<T> {
      *
      * @param all at least one element
      */
-    Shares(Collection<T> all, ToIntFunction<T> weight, RandomGenerator random) {
+    WeightedRoundRobin(Collection<T> all, ToIntFunction<T> weight, RandomGenerator random) {
         for (T one : all) {
             double period = 1.0 / Math.max(1, weight.applyAsInt(one));
             turns.add(new Turn<>(period * random.nextDouble(), period, one));

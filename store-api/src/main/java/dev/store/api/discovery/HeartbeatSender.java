@@ -22,19 +22,19 @@ import org.jspecify.annotations.Nullable;
  * batched into one message on one stream. If the stream fails or is unresponsive, the sender switches to another
  * member.
  */
-final class Heart {
+final class HeartbeatSender {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(50), Duration.ofSeconds(1));
     /** The interval at which the stream reconnects, so that it follows the client to a member that has come back. */
-    private static final Backoff STAY = Backoff.of(Duration.ofMinutes(30), Duration.ofMinutes(30));
+    private static final Backoff REBALANCE_INTERVAL = Backoff.of(Duration.ofMinutes(30), Duration.ofMinutes(30));
 
     private static final long SHORTEST_WAIT_MS = 20;
     private static final long LONGEST_WAIT_MS = 5_000;
-    private static final long SHORTEST_PATIENCE_MS = 500;
+    private static final long MIN_TIMEOUT_MS = 500;
     /**
      * The response timeout is the TTL divided by this. A heartbeat is due after a third of the TTL, so several members
      * can be tried.
      */
-    private static final int PATIENCES_IN_TTL = 9;
+    private static final int TIMEOUTS_PER_TTL = 9;
 
     /**
      * Caps the interval, so that an instance with a long TTL soon notices if a cluster restored from a backup does not
@@ -47,7 +47,7 @@ final class Heart {
     private final Calls calls;
     private final Object lock = new Object();
     private final Map<RegisteredInstance, Long> dueNanos = new LinkedHashMap<>();
-    private final ArrayDeque<Sent> underWay = new ArrayDeque<>();
+    private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
     private Calls.@Nullable Stream<HeartbeatRequest> stream;
     private @Nullable Object current;
     private Runnable cancelWake = () -> {};
@@ -55,9 +55,9 @@ final class Heart {
     private long stayUntilNanos;
     private int failures;
     /** Jitter factor of the response timeout, so that the clients of a failed member do not all fail over at once. */
-    private double share = nextShare();
+    private double jitter = nextJitter();
 
-    Heart(Calls calls) {
+    HeartbeatSender(Calls calls) {
         this.calls = calls;
     }
 
@@ -74,7 +74,7 @@ final class Heart {
         }
     }
 
-    private static double nextShare() {
+    private static double nextJitter() {
         return 0.75 + ThreadLocalRandom.current().nextDouble() / 2;
     }
 
@@ -92,12 +92,12 @@ final class Heart {
                 unused = leave();
             } else {
                 long now = System.nanoTime();
-                Sent oldest = underWay.peek();
-                if (oldest != null && now - oldest.atNanos > patienceNanos()) {
+                Sent oldest = inFlight.peek();
+                if (oldest != null && now - oldest.atNanos > timeoutNanos()) {
                     left = leave();
                     retryFrom(now);
                 }
-                if (stream != null && underWay.isEmpty() && now - stayUntilNanos >= 0) {
+                if (stream != null && inFlight.isEmpty() && now - stayUntilNanos >= 0) {
                     unused = leave();
                 }
                 if (now - pausedUntilNanos >= 0) {
@@ -118,8 +118,8 @@ final class Heart {
         Calls.Stream<HeartbeatRequest> open = stream;
         stream = null;
         current = null;
-        underWay.forEach(sent -> sent.instances.forEach(this::dueNow));
-        underWay.clear();
+        inFlight.forEach(sent -> sent.instances.forEach(this::dueNow));
+        inFlight.clear();
         return open;
     }
 
@@ -158,7 +158,7 @@ final class Heart {
             open = calls.stream(DiscoveryGrpc.getHeartbeatStreamMethod(), new Calls.StreamListener<>() {
                 @Override
                 public void onMessage(HeartbeatResponse response) {
-                    answered(token, response);
+                    onResponse(token, response);
                 }
 
                 @Override
@@ -167,16 +167,16 @@ final class Heart {
                 }
             });
             stream = open;
-            stayUntilNanos = now + STAY.pauseNanos(0);
+            stayUntilNanos = now + REBALANCE_INTERVAL.pauseNanos(0);
         }
-        underWay.add(new Sent(List.copyOf(instances), now));
+        inFlight.add(new Sent(List.copyOf(instances), now));
         open.send(request.build());
     }
 
-    private void answered(Object token, HeartbeatResponse response) {
+    private void onResponse(Object token, HeartbeatResponse response) {
         List<RegisteredInstance> forgotten = new ArrayList<>();
         synchronized (lock) {
-            Sent sent = token == current ? underWay.poll() : null;
+            Sent sent = token == current ? inFlight.poll() : null;
             if (sent == null || sent.instances.size() != response.getOutcomesCount()) {
                 return;
             }
@@ -192,7 +192,7 @@ final class Heart {
         // has replaced is left alone. When that process stops too, the cluster removes the instance, and this client
         // registers it again.
         for (RegisteredInstance instance : forgotten) {
-            var unused = instance.again();
+            var unused = instance.registerAgain();
         }
     }
 
@@ -208,7 +208,7 @@ final class Heart {
     }
 
     private void retryFrom(long now) {
-        share = nextShare();
+        jitter = nextJitter();
         pausedUntilNanos = now + BACKOFF.pauseNanos(++failures);
     }
 
@@ -218,9 +218,9 @@ final class Heart {
             wait = Math.min(wait, due - now);
         }
         wait = Math.max(wait, pausedUntilNanos - now);
-        Sent oldest = underWay.peek();
+        Sent oldest = inFlight.peek();
         if (oldest != null) {
-            wait = Math.min(wait, oldest.atNanos + patienceNanos() - now);
+            wait = Math.min(wait, oldest.atNanos + timeoutNanos() - now);
         }
         return Math.max(wait, SHORTEST_WAIT_MS * 1_000_000);
     }
@@ -229,11 +229,11 @@ final class Heart {
      * The response timeout: a bounded fraction of the shortest TTL. A heartbeat counts even if the client stops waiting
      * for it.
      */
-    private long patienceNanos() {
-        long patience = LONGEST_WAIT_MS;
+    private long timeoutNanos() {
+        long timeout = LONGEST_WAIT_MS;
         for (RegisteredInstance instance : dueNanos.keySet()) {
-            patience = Math.min(patience, instance.ttlMs() / PATIENCES_IN_TTL);
+            timeout = Math.min(timeout, instance.ttlMs() / TIMEOUTS_PER_TTL);
         }
-        return (long) (Math.max(patience, SHORTEST_PATIENCE_MS) * share * 1_000_000);
+        return (long) (Math.max(timeout, MIN_TIMEOUT_MS) * jitter * 1_000_000);
     }
 }

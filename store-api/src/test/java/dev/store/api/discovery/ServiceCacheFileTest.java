@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the on-disk cache of a service's state. */
-class LastKnownFileTest {
+class ServiceCacheFileTest {
     private static final ServicePolicy POLICY =
             ServicePolicy.newBuilder().setDefaultVersion("1").build();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private static ServiceState state(String id) {
         ServiceInstance instance = new ServiceInstance(InstanceState.newBuilder()
@@ -32,8 +32,8 @@ class LastKnownFileTest {
     }
 
     @Test
-    void whatWasWrittenIsReadAndReplacedAsAWhole() throws IOException {
-        LastKnownFile file = new LastKnownFile(folder.resolve("new"), "", "s:1");
+    void theFileRoundTripsAndIsReplacedAtomically() throws IOException {
+        ServiceCacheFile file = new ServiceCacheFile(directory.resolve("new"), "", "s:1");
         assertThat(file.read()).isNull();
         file.write(state("1"), POLICY);
         file.write(state("2"), POLICY);
@@ -43,17 +43,17 @@ class LastKnownFileTest {
         assertThat(read.getInstances(0).getInstance().getId()).isEqualTo("2");
         assertThat(read.getServices(0).getProtected()).isTrue();
         assertThat(read.getServices(0).getPolicy()).isEqualTo(POLICY);
-        try (Stream<Path> files = Files.list(folder.resolve("new"))) {
+        try (Stream<Path> files = Files.list(directory.resolve("new"))) {
             assertThat(files).hasSize(1);
         }
     }
 
     @Test
-    void fileThatIsTornOrChangedIsTakenForNone() throws IOException {
-        LastKnownFile file = new LastKnownFile(folder, "", "s");
+    void aTornOrCorruptFileIsIgnored() throws IOException {
+        ServiceCacheFile file = new ServiceCacheFile(directory, "", "s");
         file.write(state("1"), POLICY);
         Path path;
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             path = files.findFirst().orElseThrow();
         }
         byte[] whole = Files.readAllBytes(path);

@@ -8,11 +8,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** Creates stream tracers that report the outcome and latency of gRPC calls at one instance to the balancer. */
-final class ChannelCalls extends ClientStreamTracer.Factory {
+final class CallOutcomeTracer extends ClientStreamTracer.Factory {
     private final BackendSet instances;
     private final Backend called;
 
-    ChannelCalls(BackendSet instances, Backend called) {
+    CallOutcomeTracer(BackendSet instances, Backend called) {
         this.instances = instances;
         this.called = called;
     }
@@ -27,7 +27,7 @@ final class ChannelCalls extends ClientStreamTracer.Factory {
         private final @Nullable Deadline deadline;
         private final long begunNanos = System.nanoTime();
         private final AtomicBoolean ended = new AtomicBoolean();
-        private volatile long answeredNanos;
+        private volatile long firstResponseNanos;
 
         Call(@Nullable Deadline deadline) {
             this.deadline = deadline;
@@ -36,7 +36,7 @@ final class ChannelCalls extends ClientStreamTracer.Factory {
         @Override
         public void inboundHeaders() {
             // Streams can be long-lived, so measure latency up to the first response.
-            answeredNanos = System.nanoTime() - begunNanos;
+            firstResponseNanos = System.nanoTime() - begunNanos;
         }
 
         @Override
@@ -44,11 +44,11 @@ final class ChannelCalls extends ClientStreamTracer.Factory {
             if (!ended.compareAndSet(false, true)) {
                 return;
             }
-            long answered = answeredNanos;
+            long answered = firstResponseNanos;
             // The server may reach the deadline first, which the client sees as CANCELLED.
             boolean late = status.getCode() == Status.Code.CANCELLED && deadline != null && deadline.isExpired();
             switch (late ? Status.Code.DEADLINE_EXCEEDED : status.getCode()) {
-                case CANCELLED -> instances.forget(called);
+                case CANCELLED -> instances.endWithoutOutcome(called);
                 // These codes indicate an unhealthy instance; all others are normal responses.
                 case UNAVAILABLE, DEADLINE_EXCEEDED, INTERNAL, UNKNOWN, DATA_LOSS ->
                     instances.end(called, false, System.nanoTime() - begunNanos);

@@ -21,21 +21,21 @@ import org.jspecify.annotations.Nullable;
  * The on-disk cache of a service's last known state, which lets a client start while the whole cluster is down. The
  * file is replaced atomically. A torn, corrupt or foreign file is ignored.
  */
-final class LastKnownFile {
+final class ServiceCacheFile {
     private static final int MAGIC = 0x53745376;
     private static final int HEAD_BYTES = 4 + 8;
     private static final int MOST_BYTES = 64 << 20;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final Path file;
     private @Nullable WatchServicesResponse next;
     private boolean writing;
 
-    LastKnownFile(Path folder, String namespace, String service) {
+    ServiceCacheFile(Path directory, String namespace, String service) {
         // Both names are valid in file names, except for ':' on some systems.
         String name = (namespace.isEmpty() ? "default" : namespace) + "." + service.replace(':', '%');
-        this.file = folder.resolve(name + ".services");
+        this.file = directory.resolve(name + ".services");
     }
 
     @Nullable
@@ -85,7 +85,7 @@ final class LastKnownFile {
         writer.setDaemon(true);
         writer.start();
         try {
-            writer.join(PATIENCE.toMillis());
+            writer.join(TIMEOUT.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -116,9 +116,9 @@ final class LastKnownFile {
             out.writeInt(MAGIC);
             out.writeLong(sum.getValue());
             out.write(message);
-            Path folder = file.toAbsolutePath().getParent();
-            if (folder != null) {
-                Files.createDirectories(folder);
+            Path directory = file.toAbsolutePath().getParent();
+            if (directory != null) {
+                Files.createDirectories(directory);
             }
             Path beside = file.resolveSibling(file.getFileName() + ".new");
             try (FileChannel channel = FileChannel.open(
@@ -134,7 +134,7 @@ final class LastKnownFile {
             }
             Files.move(beside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            System.getLogger(LastKnownFile.class.getName())
+            System.getLogger(ServiceCacheFile.class.getName())
                     .log(System.Logger.Level.WARNING, "cannot write the service cache " + file, e);
         }
     }

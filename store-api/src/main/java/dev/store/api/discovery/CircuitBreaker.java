@@ -6,11 +6,11 @@ import dev.store.api.v1.TrafficRetry;
 /**
  * The circuit breaker and retry budget of a service: counts this process's calls and retries in flight. Thread-safe.
  */
-final class CallsUnderWay {
+final class CircuitBreaker {
     private static final int DEFAULT_BUDGET_PERCENT = 20;
 
     /** The minimum retry budget, so that a rarely called service can retry too. */
-    private static final int RETRIES_ALWAYS = 3;
+    private static final int MIN_RETRIES = 3;
 
     private int calls;
     private int retries;
@@ -29,9 +29,9 @@ final class CallsUnderWay {
     }
 
     /** Records the start of a retry. Returns false instead if the budget is used up. */
-    synchronized boolean repeat(TrafficBreaker limits, TrafficRetry rule) {
+    synchronized boolean beginRetry(TrafficBreaker limits, TrafficRetry rule) {
         int percent = rule.getBudgetPercent() == 0 ? DEFAULT_BUDGET_PERCENT : rule.getBudgetPercent();
-        boolean within = retries < Math.max(RETRIES_ALWAYS, calls * percent / 100);
+        boolean within = retries < Math.max(MIN_RETRIES, calls * percent / 100);
         if (!within || (limits.getMaxRetries() > 0 && retries >= limits.getMaxRetries())) {
             return false;
         }
@@ -39,7 +39,7 @@ final class CallsUnderWay {
         return true;
     }
 
-    synchronized void repeated() {
+    synchronized void endRetry() {
         retries--;
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * (RIFL, SOSP 2015). No operation does that while an older one is in flight. The instance is therefore deregistered
  * repeatedly until that has happened, and then once more, because the registration may have arrived just before.
  */
-final class TakingBack {
+final class RegistrationRollback {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final ServicesClient services;
@@ -27,7 +27,7 @@ final class TakingBack {
     /** Whether the deregistration in flight acknowledges the registration's sequence number. */
     private volatile boolean settling;
 
-    TakingBack(ServicesClient services, RegisteredInstance instance) {
+    RegistrationRollback(ServicesClient services, RegisteredInstance instance) {
         this.services = services;
         this.instance = instance;
     }
@@ -50,9 +50,9 @@ final class TakingBack {
     }
 
     private void ask() {
-        var unused = services.own().inTurn(instance.name(), this::remove).whenComplete((over, failure) -> {
+        var unused = services.own().serialized(instance.name(), this::remove).whenComplete((over, failure) -> {
             if (failure == null ? over : !mayPass(failure)) {
-                services.own().takenBack(instance);
+                services.own().rolledBack(instance);
             } else {
                 services.later(PAUSE, this::ask);
             }
@@ -61,7 +61,7 @@ final class TakingBack {
 
     /**
      * Deregisters once, and completes with whether the rollback is finished. Must be called through
-     * {@link OwnInstances#inTurn}.
+     * {@link OwnInstances#serialized}.
      */
     private CompletableFuture<Boolean> remove() {
         OwnInstances own = services.own();

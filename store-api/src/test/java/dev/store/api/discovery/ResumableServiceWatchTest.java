@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests that a service watch reconnects transparently. */
 @Timeout(60)
-class FollowingTest {
+class ResumableServiceWatchTest {
     private final AtomicInteger streams = new AtomicInteger();
     private final BlockingQueue<String> told = new LinkedBlockingQueue<>();
 
@@ -47,13 +47,13 @@ class FollowingTest {
     }
 
     @Test
-    void watchMovesToAnotherStreamWithoutAWord() throws IOException, InterruptedException {
+    void aWatchMovesToAnotherStreamTransparently() throws IOException, InterruptedException {
         Server member = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
                 .addService(new NumberedStreams())
                 .build()
                 .start();
         try (StoreClient client = StoreClient.connect("127.0.0.1:" + member.getPort());
-                Following watch = client.services().follow("s", new ServiceListener() {
+                ResumableServiceWatch watch = client.services().follow("s", new ServiceListener() {
                     @Override
                     public void onUpdate(Update update) {
                         update.changed().forEach(instance -> told.add(instance.id()));
@@ -65,7 +65,7 @@ class FollowingTest {
                     }
                 })) {
             assertThat(told.poll(30, TimeUnit.SECONDS)).isEqualTo("stream 1");
-            watch.moveOn();
+            watch.reconnect();
             assertThat(told.poll(30, TimeUnit.SECONDS)).isEqualTo("stream 2");
         } finally {
             member.shutdownNow();

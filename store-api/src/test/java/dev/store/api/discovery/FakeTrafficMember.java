@@ -28,7 +28,7 @@ import java.util.List;
  * A fake member with the services {@code payments} and {@code old-payments}, which pushes the traffic policy of the
  * first.
  */
-final class SteeringMember implements AutoCloseable {
+final class FakeTrafficMember implements AutoCloseable {
     private final List<InstanceState> instances = new ArrayList<>();
     private final List<StreamObserver<TrafficWatchResponse>> followers = new ArrayList<>();
     private final Server server;
@@ -38,18 +38,18 @@ final class SteeringMember implements AutoCloseable {
     /**
      * Starts the member.
      *
-     * @param steers whether it is new enough to support traffic policies
+     * @param supportsPolicies whether it is new enough to support traffic policies
      */
-    SteeringMember(boolean steers) throws IOException {
+    FakeTrafficMember(boolean supportsPolicies) throws IOException {
         ServerBuilder<?> builder = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
                 .addService(new Services());
-        if (steers) {
+        if (supportsPolicies) {
             builder.addService(new Policies());
         }
         server = builder.build().start();
     }
 
-    SteeringMember with(String service, String version, int port) {
+    FakeTrafficMember with(String service, String version, int port) {
         instances.add(InstanceState.newBuilder()
                 .setInstance(Instance.newBuilder()
                         .setService(service)
@@ -89,7 +89,7 @@ final class SteeringMember implements AutoCloseable {
     private final class Policies extends TrafficGrpc.TrafficImplBase {
         @Override
         public void watch(TrafficWatchRequest request, StreamObserver<TrafficWatchResponse> out) {
-            synchronized (SteeringMember.this) {
+            synchronized (FakeTrafficMember.this) {
                 followers.add(out);
                 out.onNext(state(true));
             }

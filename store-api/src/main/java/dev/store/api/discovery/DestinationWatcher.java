@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Watches a service, its traffic policy, and the services that the policy routes to. A new policy takes effect only
  * when all of those services have been loaded, so that no call fails during the switch.
  */
-final class Destinations implements AutoCloseable {
+final class DestinationWatcher implements AutoCloseable {
     /** How long the first calls wait for the services that the policy leads to. The caller may not be allowed to read one. */
     private static final Duration TARGETS_TIMEOUT = Duration.ofSeconds(2);
 
@@ -27,8 +27,8 @@ final class Destinations implements AutoCloseable {
     private final Listener listener;
     private final PolicyWatch policies;
     private final Map<String, Followed> followed = new HashMap<>();
-    private Steering wanted;
-    private Steering inForce;
+    private CallRouter wanted;
+    private CallRouter inForce;
     private volatile TrafficPolicy newest = TrafficPolicy.getDefaultInstance();
     private boolean policyKnown;
     private boolean awaitsTargets = true;
@@ -43,18 +43,18 @@ final class Destinations implements AutoCloseable {
         void interrupted(StoreException cause);
     }
 
-    Destinations(ServicesClient services, Calls calls, String service, Listener listener) {
+    DestinationWatcher(ServicesClient services, Calls calls, String service, Listener listener) {
         this.services = services;
         this.service = service;
         this.listener = listener;
-        this.wanted = Steering.none(service);
+        this.wanted = CallRouter.none(service);
         this.inForce = wanted;
         this.policies = new PolicyWatch(calls, service, policy -> {
             newest = policy;
-            calls.workers().execute(() -> steer(false));
+            calls.workers().execute(() -> adoptNewestPolicy(false));
         });
         var unused = policies.known().thenRun(() -> {
-            calls.workers().execute(() -> steer(true));
+            calls.workers().execute(() -> adoptNewestPolicy(true));
             calls.after(TARGETS_TIMEOUT, () -> calls.workers().execute(this::stopAwaitingTargets));
         });
     }
@@ -69,7 +69,7 @@ final class Destinations implements AutoCloseable {
         settle();
     }
 
-    Destinations start() {
+    DestinationWatcher start() {
         follow(Set.of(service));
         policies.start();
         return this;
@@ -79,7 +79,7 @@ final class Destinations implements AutoCloseable {
     private final class Followed implements ServiceListener {
         private final boolean main;
         /** Completes once the watch has started. */
-        private final CompletableFuture<Following> watch = new CompletableFuture<>();
+        private final CompletableFuture<ResumableServiceWatch> watch = new CompletableFuture<>();
 
         private volatile @Nullable ServiceState state;
         private volatile ServicePolicy policy = ServicePolicy.getDefaultInstance();
@@ -121,10 +121,10 @@ final class Destinations implements AutoCloseable {
     }
 
     /** Adopts the newest policy. Concurrent runs are safe, because each reads the newest one. */
-    private void steer(boolean known) {
-        Steering next;
+    private void adoptNewestPolicy(boolean known) {
+        CallRouter next;
         synchronized (this) {
-            next = newest.equals(wanted.policy()) ? wanted : understood(newest);
+            next = newest.equals(wanted.policy()) ? wanted : compile(newest);
             wanted = next;
             policyKnown |= known;
         }
@@ -136,17 +136,17 @@ final class Destinations implements AutoCloseable {
      * Compiles a policy. Keeps the previous one if a regular expression is invalid here, although a newer member
      * accepted it.
      */
-    private Steering understood(TrafficPolicy policy) {
+    private CallRouter compile(TrafficPolicy policy) {
         try {
-            return new Steering(service, policy);
+            return new CallRouter(service, policy);
         } catch (PatternSyntaxException e) {
             return wanted;
         }
     }
 
-    private static Set<String> names(Steering steering) {
-        return steering.destinations().stream()
-                .map(Steering.Destination::service)
+    private static Set<String> names(CallRouter router) {
+        return router.destinations().stream()
+                .map(CallRouter.Destination::service)
                 .collect(Collectors.toSet());
     }
 
@@ -166,11 +166,11 @@ final class Destinations implements AutoCloseable {
             }
         }
         listener.changed();
-        forget();
+        closeUnusedWatches();
     }
 
     /** Closes the watches of services that no route leads to anymore. */
-    private void forget() {
+    private void closeUnusedWatches() {
         Map<String, Followed> gone = new HashMap<>(followed());
         synchronized (this) {
             gone.keySet().removeAll(names(wanted));
@@ -182,7 +182,7 @@ final class Destinations implements AutoCloseable {
 
     private static void end(Map<String, Followed> gone) {
         gone.values().forEach(one -> {
-            var unused = one.watch.thenAccept(Following::close);
+            var unused = one.watch.thenAccept(ResumableServiceWatch::close);
         });
     }
 
@@ -191,7 +191,7 @@ final class Destinations implements AutoCloseable {
     }
 
     /** The router of the active policy. */
-    synchronized Steering steering() {
+    synchronized CallRouter router() {
         return inForce;
     }
 

@@ -9,11 +9,11 @@ import java.util.function.Supplier;
  * Runs asynchronous calls with the same key one at a time, in FIFO order, so that none overwrites a later one.
  * Thread-safe.
  */
-final class Turns<K> {
+final class KeyedSerializer<K> {
     /** The completion of the last call for each key that has one in flight. */
     private final Map<K, CompletableFuture<Void>> last = new HashMap<>();
 
-    <T> CompletableFuture<T> take(K thing, Supplier<CompletableFuture<T>> call) {
+    <T> CompletableFuture<T> submit(K thing, Supplier<CompletableFuture<T>> call) {
         CompletableFuture<Void> mine = new CompletableFuture<>();
         CompletableFuture<Void> before;
         synchronized (this) {

@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
  * A service watch that resumes after failures. Each new stream starts with the full state, and the listener gets only
  * the differences from what it has seen. A new stream requests a state at least as new as that of the previous one.
  */
-final class Following implements ServiceWatch {
+final class ResumableServiceWatch implements ServiceWatch {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(50), Duration.ofSeconds(2));
     /** How long to wait for a hanging connection before the cached state is used. */
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration CACHE_FALLBACK_DELAY = Duration.ofSeconds(2);
 
     /** The interval at which the watch reconnects, so that it follows the client to a member that has come back. */
-    private static final Backoff STAY = Backoff.of(Duration.ofMinutes(30), Duration.ofMinutes(30));
+    private static final Backoff REBALANCE_INTERVAL = Backoff.of(Duration.ofMinutes(30), Duration.ofMinutes(30));
 
     private record Key(String node, String id) implements Comparable<Key> {
         @Override
@@ -50,7 +50,7 @@ final class Following implements ServiceWatch {
     private final Calls calls;
     private final WatchServicesRequest request;
     private final ServiceListener listener;
-    private final @Nullable LastKnownFile file;
+    private final @Nullable ServiceCacheFile file;
     private final Object lock = new Object();
 
     private Map<String, Known> known = new HashMap<>();
@@ -70,16 +70,16 @@ final class Following implements ServiceWatch {
     private boolean delivering;
     private boolean closed;
 
-    Following(Calls calls, WatchServicesRequest request, ServiceListener listener, @Nullable LastKnownFile file) {
+    ResumableServiceWatch(Calls calls, WatchServicesRequest request, ServiceListener listener, @Nullable ServiceCacheFile file) {
         this.calls = calls;
         this.request = request;
         this.listener = listener;
         this.file = file;
     }
 
-    Following start() {
+    ResumableServiceWatch start() {
         if (file != null) {
-            calls.after(PATIENCE, () -> calls.workers().execute(this::showLastKnown));
+            calls.after(CACHE_FALLBACK_DELAY, () -> calls.workers().execute(this::showLastKnown));
         }
         open();
         return this;
@@ -95,7 +95,7 @@ final class Following implements ServiceWatch {
             current = token;
             moving = false;
             cancelMove.run();
-            cancelMove = calls.after(STAY.pause(0), this::moveOn);
+            cancelMove = calls.after(REBALANCE_INTERVAL.pause(0), this::reconnect);
             Calls.Stream<WatchServicesRequest> opened = calls.stream(
                     DiscoveryGrpc.getWatchServicesMethod(), new Calls.StreamListener<WatchServicesResponse>() {
                         @Override
@@ -119,7 +119,7 @@ final class Following implements ServiceWatch {
     }
 
     /** Reconnects to the member that the client currently uses, without notifying the listener. */
-    void moveOn() {
+    void reconnect() {
         Calls.Stream<WatchServicesRequest> open;
         synchronized (lock) {
             open = closed ? null : stream;
@@ -209,7 +209,7 @@ final class Following implements ServiceWatch {
 
     /** If no member has responded yet, delivers the state that was cached by the previous run. */
     private void showLastKnown() {
-        LastKnownFile from = file;
+        ServiceCacheFile from = file;
         synchronized (lock) {
             if (from == null || live || stale || closed) {
                 return;
@@ -280,7 +280,7 @@ final class Following implements ServiceWatch {
     }
 
     private void tell(ServiceListener.Update update) {
-        LastKnownFile to = file;
+        ServiceCacheFile to = file;
         if (to != null && !update.state().stale()) {
             to.write(update.state(), policy(update.state().service()));
         }

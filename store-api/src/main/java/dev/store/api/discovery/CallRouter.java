@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Routes the calls of a service by one version of its traffic policy. Immutable, except for the counter that splits
  * traffic.
  */
-final class Steering {
+final class CallRouter {
     /** Stepping by the golden ratio spreads any number of calls evenly over the weights (Weyl 1916). */
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
@@ -55,9 +55,9 @@ final class Steering {
     }
 
     /** The destination and rules for one call. */
-    record Steered(Destination destination, TrafficRules rules) {}
+    record RoutingDecision(Destination destination, TrafficRules rules) {}
 
-    Steering(String service, TrafficPolicy policy) {
+    CallRouter(String service, TrafficPolicy policy) {
         this.policy = policy;
         this.matching = new RouteMatching(policy);
         this.all = new Destination(service, "");
@@ -70,8 +70,8 @@ final class Steering {
     }
 
     /** The router of a service without a policy. */
-    static Steering none(String service) {
-        return new Steering(service, TrafficPolicy.getDefaultInstance());
+    static CallRouter none(String service) {
+        return new CallRouter(service, TrafficPolicy.getDefaultInstance());
     }
 
     TrafficPolicy policy() {
@@ -91,12 +91,12 @@ final class Steering {
     }
 
     /** Whether this router was created after another one. */
-    boolean isNewerThan(Steering other) {
+    boolean isNewerThan(CallRouter other) {
         return number > other.number;
     }
 
     /** Whether there is a policy. */
-    boolean steers() {
+    boolean hasPolicy() {
         return !policy.equals(TrafficPolicy.getDefaultInstance());
     }
 
@@ -105,15 +105,15 @@ final class Steering {
         return destinations;
     }
 
-    Steered of(TrafficCall call) {
+    RoutingDecision of(TrafficCall call) {
         Optional<TrafficRoute> route = matching.route(call);
         if (route.isEmpty()) {
-            return new Steered(all, rulesOfOthers);
+            return new RoutingDecision(all, rulesOfOthers);
         }
         Destination to = TrafficShares.target(route.get(), point(TrafficShares.total(route.get())))
                 .map(this::destination)
                 .orElse(all);
-        return new Steered(to, rules.getOrDefault(route.get(), rulesOfOthers));
+        return new RoutingDecision(to, rules.getOrDefault(route.get(), rulesOfOthers));
     }
 
     private int point(int total) {
@@ -137,28 +137,28 @@ final class Steering {
     }
 
     /** The service policy for selecting an instance of a destination, with the traffic policy's overrides applied. */
-    ServicePolicy choosing(Destination destination, ServicePolicy own) {
-        if (!steers()) {
+    ServicePolicy balancingPolicy(Destination destination, ServicePolicy own) {
+        if (!hasPolicy()) {
             return own;
         }
-        ServicePolicy.Builder choosing = own.toBuilder();
+        ServicePolicy.Builder balancingPolicy = own.toBuilder();
         if (!destination.subset().isEmpty()) {
             // A subset specifies its own version.
-            choosing.clearDefaultVersion();
+            balancingPolicy.clearDefaultVersion();
         }
         if (policy.getBalancing() != Balancing.BALANCING_UNSPECIFIED) {
-            choosing.setBalancing(policy.getBalancing());
+            balancingPolicy.setBalancing(policy.getBalancing());
         }
         if (policy.hasEjection()) {
             TrafficEjection ejection = policy.getEjection();
-            choosing.setOutliers(OutlierPolicy.newBuilder()
+            balancingPolicy.setOutliers(OutlierPolicy.newBuilder()
                     .setConsecutiveFailures(ejection.getAfterFailures())
                     // Traffic policies eject only on consecutive failures.
                     .setErrorPercent(-1)
                     .setEjectionMs(ejection.getTimeMs())
                     .setMaxEjectedPercent(ejection.getMaxPercent()));
         }
-        return choosing.build();
+        return balancingPolicy.build();
     }
 
     /** The consistent-hash key of a call; empty if it has none. */

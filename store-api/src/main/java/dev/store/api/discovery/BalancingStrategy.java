@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /** A load-balancing algorithm, which chooses one of several instances. Guarded by the balancer. */
-abstract class Strategy {
+abstract class BalancingStrategy {
     /**
      * Replaces the candidates.
      *
@@ -25,18 +25,18 @@ abstract class Strategy {
     /** Called when a call finishes. The instance may no longer be a candidate. */
     void ended(Backend backend) {}
 
-    static Strategy of(Balancing balancing, RandomGenerator random) {
+    static BalancingStrategy of(Balancing balancing, RandomGenerator random) {
         return switch (balancing) {
             case ROUND_ROBIN -> new RoundRobin(random);
             case RANDOM -> new Random(random);
             case WEIGHTED -> new Weighted(random);
-            case LEAST_REQUESTS -> new OfTwo(random, false);
-            case PEAK_EWMA -> new OfTwo(random, true);
+            case LEAST_REQUESTS -> new PowerOfTwoChoices(random, false);
+            case PEAK_EWMA -> new PowerOfTwoChoices(random, true);
             case CONSISTENT_HASH -> new ConsistentHash(random);
         };
     }
 
-    private static final class RoundRobin extends Strategy {
+    private static final class RoundRobin extends BalancingStrategy {
         private List<Backend> from = List.of();
         private long next;
 
@@ -56,7 +56,7 @@ abstract class Strategy {
         }
     }
 
-    private static final class Random extends Strategy {
+    private static final class Random extends BalancingStrategy {
         private final RandomGenerator random;
         private List<Backend> from = List.of();
 
@@ -75,18 +75,18 @@ abstract class Strategy {
         }
     }
 
-    private static final class Weighted extends Strategy {
+    private static final class Weighted extends BalancingStrategy {
         private final RandomGenerator random;
-        private Shares<Backend> shares;
+        private WeightedRoundRobin<Backend> shares;
 
         Weighted(RandomGenerator random) {
             this.random = random;
-            this.shares = new Shares<>(List.of(), backend -> 1, random);
+            this.shares = new WeightedRoundRobin<>(List.of(), backend -> 1, random);
         }
 
         @Override
         void chooseFrom(List<Backend> candidates) {
-            shares = new Shares<>(candidates, backend -> backend.instance().weight(), random);
+            shares = new WeightedRoundRobin<>(candidates, backend -> backend.instance().weight(), random);
         }
 
         @Override
@@ -98,12 +98,12 @@ abstract class Strategy {
     /**
      * Power of two choices (Mitzenmacher 2001): nearly as good as choosing the best instance, without herd behaviour.
      */
-    private static final class OfTwo extends Strategy {
+    private static final class PowerOfTwoChoices extends BalancingStrategy {
         private final RandomGenerator random;
         private final boolean byLatency;
         private List<Backend> from = List.of();
 
-        OfTwo(RandomGenerator random, boolean byLatency) {
+        PowerOfTwoChoices(RandomGenerator random, boolean byLatency) {
             this.random = random;
             this.byLatency = byLatency;
         }
@@ -133,7 +133,7 @@ abstract class Strategy {
         }
 
         private static double load(Backend backend) {
-            return (backend.underWay() + 1.0) / backend.instance().weight();
+            return (backend.inFlight() + 1.0) / backend.instance().weight();
         }
 
         /**
@@ -142,7 +142,7 @@ abstract class Strategy {
          */
         private static double latency(Backend backend, Backend other, long nowNanos) {
             double latency = backend.latency(nowNanos);
-            return 1 + (backend.owesAnswer(nowNanos) ? Math.max(latency, other.latency(nowNanos)) : latency);
+            return 1 + (backend.awaitsLatencySample(nowNanos) ? Math.max(latency, other.latency(nowNanos)) : latency);
         }
     }
 }
