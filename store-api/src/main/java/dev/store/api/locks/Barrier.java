@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
  * {@link LockClient#barrier}. It can be reused for many rounds.
  */
 public final class Barrier {
-    private final Places places;
+    private final QueueEntries places;
     private final Calls calls;
     private final SharedLease shared;
     private final String name;
     private final String owner;
     private final int parties;
-    private @Nullable Place inside;
+    private @Nullable QueueEntryRef inside;
 
-    Barrier(Places places, SharedLease shared, String name, String owner, int parties) {
+    Barrier(QueueEntries places, SharedLease shared, String name, String owner, int parties) {
         this.places = places;
         this.calls = places.calls();
         this.shared = shared;
@@ -46,7 +46,7 @@ public final class Barrier {
      * a timeout, or if you cancel or complete the future, this party is removed from the barrier.
      */
     public CompletableFuture<Void> enter(Duration atMost) {
-        Awaited<Void> entered = new Awaited<>();
+        AbandonableFuture<Void> entered = new AbandonableFuture<>();
         var unused = shared.use().whenComplete((lease, failure) -> {
             if (failure != null || entered.isDone()) {
                 shared.release();
@@ -58,11 +58,11 @@ public final class Barrier {
         return entered;
     }
 
-    private void enter(Duration atMost, Lease lease, Awaited<Void> entered) {
+    private void enter(Duration atMost, Lease lease, AbandonableFuture<Void> entered) {
         // The client generates unique owners for barriers, so a barrier cannot collide here with a lock of the same
         // name.
-        Place place = new Place(places, shared, lease, name, owner, token -> goOut(lease));
-        LongCall<EnterBarrierRequest, EnterBarrierResponse> call = new LongCall<>(
+        QueueEntryRef place = new QueueEntryRef(places, shared, lease, name, owner, token -> goOut(lease));
+        LongPollCall<EnterBarrierRequest, EnterBarrierResponse> call = new LongPollCall<>(
                 calls, LocksGrpc.getEnterBarrierMethod(), atMost.toMillis(), waitMs -> EnterBarrierRequest.newBuilder()
                         .setNamespace(calls.namespace())
                         .setName(name)
@@ -76,14 +76,14 @@ public final class Barrier {
             var unused = place.leave();
         });
         var unused = call.whenComplete((response, failure) -> {
-            place.answered(call.attempts(), failure);
+            place.onResponse(call.attempts(), failure);
             if (failure != null) {
                 entered.fail(GrpcErrors.unwrap(failure));
                 return;
             }
             inside(place);
             if (!entered.settle(null)) {
-                place.giveBack();
+                place.releaseAbandoned();
             }
         });
         var unusedCall = call.startAfter(place.free());
@@ -105,12 +105,12 @@ public final class Barrier {
                 .build();
     }
 
-    private synchronized void inside(@Nullable Place place) {
+    private synchronized void inside(@Nullable QueueEntryRef place) {
         inside = place;
     }
 
-    private synchronized Place inside() {
-        Place place = inside;
+    private synchronized QueueEntryRef inside() {
+        QueueEntryRef place = inside;
         if (place == null) {
             throw new IllegalStateException("barrier \"" + name + "\": not entered (expected: entered)");
         }
@@ -122,9 +122,9 @@ public final class Barrier {
      * party has left even if the wait fails.
      */
     public CompletableFuture<Void> leave() {
-        Place place = inside();
-        Awaited<Void> left = new Awaited<>();
-        LongCall<LeaveBarrierRequest, LeaveBarrierResponse> call = new LongCall<>(
+        QueueEntryRef place = inside();
+        AbandonableFuture<Void> left = new AbandonableFuture<>();
+        LongPollCall<LeaveBarrierRequest, LeaveBarrierResponse> call = new LongPollCall<>(
                 calls,
                 LocksGrpc.getLeaveBarrierMethod(),
                 Limits.LOCK_WAIT_MAX.toMillis(),

@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 /** A held lock that is attached to a shared lease. */
 final class GrantedLock implements HeldLock {
     private final Calls calls;
-    private final Place place;
+    private final QueueEntryRef place;
     private final String name;
     private final CompletableFuture<StoreException> lost = new CompletableFuture<>();
     private final Consumer<StoreException> onLoss;
     private @Nullable CompletableFuture<Void> unlocked;
 
-    GrantedLock(Calls calls, Place place, String name) {
+    GrantedLock(Calls calls, QueueEntryRef place, String name) {
         this.calls = calls;
         this.place = place;
         this.name = name;
@@ -122,9 +122,9 @@ final class GrantedLock implements HeldLock {
     }
 
     /** Releases a lock whose grant the caller never received. */
-    void giveBack() {
+    void releaseAbandoned() {
         place.unlisten(onLoss);
-        place.giveBack();
+        place.releaseAbandoned();
     }
 
     private synchronized boolean mayBeUnlocked() {

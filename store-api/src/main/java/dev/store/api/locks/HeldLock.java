@@ -38,7 +38,7 @@ public interface HeldLock extends AutoCloseable {
      * @throws StoreException with LOCK_LOST if the lock was lost before the task finished, even if the task succeeded
      */
     default <T> T during(Callable<T> work) throws Exception {
-        return HeldWork.run(this, work);
+        return InterruptibleWork.run(this, work);
     }
 
     /** Changes the value that this holder publishes. Fails with LOCK_NOT_HELD if the lock is lost. */

@@ -68,13 +68,13 @@ public final class Latch {
 
     /** Completes when the count reaches zero. Fails with WAIT_TIMEOUT if that takes longer than the given time. */
     public CompletableFuture<Void> await(Duration atMost) {
-        LongCall<AwaitLatchRequest, AwaitLatchResponse> call = new LongCall<>(
+        LongPollCall<AwaitLatchRequest, AwaitLatchResponse> call = new LongPollCall<>(
                 calls, LocksGrpc.getAwaitLatchMethod(), atMost.toMillis(), waitMs -> AwaitLatchRequest.newBuilder()
                         .setNamespace(calls.namespace())
                         .setName(name)
                         .setWaitMs(waitMs)
                         .build());
-        Awaited<Void> open = new Awaited<>();
+        AbandonableFuture<Void> open = new AbandonableFuture<>();
         open.whenAbandoned(() -> call.cancel(false));
         var unused = call.whenComplete((response, failure) -> {
             if (failure == null) {

@@ -40,7 +40,7 @@ public final class LockClient {
 
     private final LeaseClient leaseClient;
     private final Calls calls;
-    private final Places places;
+    private final QueueEntries places;
     private final Map<Duration, SharedLease> leases = new ConcurrentHashMap<>();
 
     /** Use {@link StoreClient#locks}. */
@@ -48,7 +48,7 @@ public final class LockClient {
     public LockClient(StoreClient store) {
         this.leaseClient = store.leases();
         this.calls = store.calls();
-        this.places = new Places(calls);
+        this.places = new QueueEntries(calls);
     }
 
     /** Acquires an exclusive lock. Waits in FIFO order, for one day at most. */
@@ -65,17 +65,17 @@ public final class LockClient {
         return ask(spec);
     }
 
-    private Awaited<HeldLock> ask(LockSpec spec) {
+    private AbandonableFuture<HeldLock> ask(LockSpec spec) {
         // A named owner may ask again for a lock that it holds, and must then use the same lease.
         SharedLease shared = spec.owner() == null ? lease(spec.ttl()).withRoom() : lease(spec.ttl());
         String owner = owner(spec);
-        Awaited<HeldLock> asked = new Awaited<>();
+        AbandonableFuture<HeldLock> asked = new AbandonableFuture<>();
         var unused = shared.use().whenComplete((lease, failure) -> {
             if (failure != null || asked.isDone()) {
                 shared.release();
                 asked.fail(failure == null ? new CancellationException() : GrpcErrors.unwrap(failure));
             } else {
-                Asking.start(places, shared, lease, spec.request(), owner, asked);
+                LockAcquisition.start(places, shared, lease, spec.request(), owner, asked);
             }
         });
         return asked;
@@ -124,8 +124,8 @@ public final class LockClient {
 
     /** Acquires the lock if it is granted within the spec's wait time, one day by default; otherwise returns empty. */
     public CompletableFuture<Optional<HeldLock>> tryLock(LockSpec spec) {
-        Awaited<HeldLock> asked = ask(spec);
-        Awaited<Optional<HeldLock>> tried = new Awaited<>();
+        AbandonableFuture<HeldLock> asked = ask(spec);
+        AbandonableFuture<Optional<HeldLock>> tried = new AbandonableFuture<>();
         tried.whenAbandoned(() -> asked.cancel(false));
         var unused = asked.whenComplete((held, failure) -> {
             if (failure == null) {
@@ -155,7 +155,7 @@ public final class LockClient {
      * and after outages.
      */
     public Leadership lead(String election, Bytes value, LeaderWork work) {
-        return new Leading(calls, election, () -> campaign(election, value), work).start();
+        return new ElectionLoop(calls, election, () -> campaign(election, value), work).start();
     }
 
     /**

@@ -19,7 +19,7 @@ final class LockObserver implements Observation {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(25), Duration.ofSeconds(1));
 
     /** The interval at which the observer reconnects, so that it follows the client to a member that has come back. */
-    private static final Backoff STAY = Backoff.of(Duration.ofMinutes(30), Duration.ofMinutes(30));
+    private static final Backoff REBALANCE_INTERVAL = Backoff.of(Duration.ofMinutes(30), Duration.ofMinutes(30));
 
     private final Calls calls;
     private final String name;
@@ -60,7 +60,7 @@ final class LockObserver implements Observation {
                 .setName(name)
                 .build());
         opened.halfClose();
-        cancelMove = calls.after(STAY.pause(0), opened::cancel);
+        cancelMove = calls.after(REBALANCE_INTERVAL.pause(0), opened::cancel);
         if (ended.isDone()) {
             opened.cancel();
         }
@@ -77,13 +77,13 @@ final class LockObserver implements Observation {
             telling = true;
         }
         try {
-            calls.workers().execute(this::tell);
+            calls.workers().execute(this::notifyListener);
         } catch (RejectedExecutionException e) {
-            tell();
+            notifyListener();
         }
     }
 
-    private void tell() {
+    private void notifyListener() {
         while (true) {
             Optional<Holder> holder;
             synchronized (this) {

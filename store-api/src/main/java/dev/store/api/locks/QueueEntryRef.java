@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  * One reference to an entry in a lock queue or barrier, and to its shared lease. It belongs first to the pending
  * request and then to the granted lock. Its user must always call {@link #leave}, which is idempotent.
  */
-final class Place {
+final class QueueEntryRef {
     /**
      * After this time, a cancelled call can no longer take effect: members propose a write within 10 s or not at all.
      */
     private static final Duration SETTLED = Duration.ofSeconds(15);
 
-    private final Places places;
-    private final Places.Id id;
+    private final QueueEntries places;
+    private final QueueEntries.Id id;
     private final SharedLease shared;
     private final Lease lease;
     private final LongFunction<CompletableFuture<?>> request;
@@ -37,15 +37,15 @@ final class Place {
      *
      * @param request sends one request to remove the entry, given its fencing token, or 0 if that is unknown
      */
-    Place(
-            Places places,
+    QueueEntryRef(
+            QueueEntries places,
             SharedLease shared,
             Lease lease,
             String queue,
             String owner,
             LongFunction<CompletableFuture<?>> request) {
         this.places = places;
-        this.id = new Places.Id(queue, owner, lease.id());
+        this.id = new QueueEntries.Id(queue, owner, lease.id());
         this.shared = shared;
         this.lease = lease;
         this.request = request;
@@ -89,9 +89,9 @@ final class Place {
         if (!left.compareAndSet(false, true)) {
             return false;
         }
-        places.forget(id);
+        places.dropReference(id);
         shared.release();
-        lookAgainOnceSettled();
+        scheduleRemoveAgain();
         return true;
     }
 
@@ -101,8 +101,8 @@ final class Place {
      * @param attempts the number of attempts. The result covers only the last one; an earlier one may have created the
      *     entry.
      */
-    void answered(int attempts, @Nullable Throwable failure) {
-        settled = attempts == 1 && (failure == null || saysThatThereIsNone(failure));
+    void onResponse(int attempts, @Nullable Throwable failure) {
+        settled = attempts == 1 && (failure == null || provesNoEntry(failure));
         if (failure != null) {
             if (settled) {
                 gone();
@@ -112,7 +112,7 @@ final class Place {
         }
     }
 
-    private static boolean saysThatThereIsNone(Throwable failure) {
+    private static boolean provesNoEntry(Throwable failure) {
         return switch (GrpcErrors.fromGrpc(failure).code()) {
             case WAIT_TIMEOUT, LEASE_NOT_FOUND, INVALID_ARGUMENT, LOCK_MISMATCH, PERMISSION_DENIED, UNAUTHENTICATED ->
                 true;
@@ -129,25 +129,25 @@ final class Place {
         if (!left.compareAndSet(false, true)) {
             return CompletableFuture.completedFuture(null);
         }
-        CompletableFuture<Void> answer = places.leave(id, givingUp(token));
+        CompletableFuture<Void> response = places.leave(id, removal(token));
         shared.release();
-        lookAgainOnceSettled();
-        return answer;
+        scheduleRemoveAgain();
+        return response;
     }
 
     /**
      * Releases a grant that arrived after the caller abandoned the request. An earlier {@link #leave} is not enough,
      * because the member may have handled that removal before the entry was created.
      */
-    void giveBack() {
+    void releaseAbandoned() {
         var unused = leave();
-        places.clear(id, givingUp(token));
+        places.clear(id, removal(token));
     }
 
     /** Removes the entry again later, because a member that crashed may have forwarded the request that creates it. */
-    private void lookAgainOnceSettled() {
+    private void scheduleRemoveAgain() {
         if (!settled) {
-            var unused = places.calls().after(SETTLED, this::lookAgain);
+            var unused = places.calls().after(SETTLED, this::removeAgain);
         }
     }
 
@@ -166,13 +166,13 @@ final class Place {
                         ErrorCode.LOCK_NOT_HELD, id.queue() + ": already released by this owner (expected: held)"));
     }
 
-    private GivingUp givingUp(long as) {
-        return new GivingUp(places.calls(), shared, lease, () -> request.apply(as));
+    private QueueEntryRemoval removal(long as) {
+        return new QueueEntryRemoval(places.calls(), shared, lease, () -> request.apply(as));
     }
 
-    private void lookAgain() {
+    private void removeAgain() {
         if (!lease.remaining().isZero() && !places.calls().closed()) {
-            places.clear(id, givingUp(0));
+            places.clear(id, removal(0));
         }
     }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests the race between a lock grant and the removal of its queue entry. */
 @Timeout(60)
-class PlaceTest {
+class QueueEntryRefTest {
     /** Grants leases that outlive the test. */
     private static final class Leases extends LeaseGrpc.LeaseImplBase {
         @Override
@@ -38,7 +38,7 @@ class PlaceTest {
 
     /** The cancelling thread may be delayed between requesting the entry's removal and the rest of the cleanup. */
     @Test
-    void grantThatComesWhileThePlaceIsGivenUpIsGivenBackByItsToken() throws IOException {
+    void aGrantThatRacesWithTheRemovalIsReleasedByItsToken() throws IOException {
         Server member = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
                 .addService(new Leases())
                 .build()
@@ -47,15 +47,15 @@ class PlaceTest {
             SharedLease shared = new SharedLease(store.leases(), store.calls(), Duration.ofMinutes(10));
             Lease lease = shared.use().join();
             List<Long> asked = new CopyOnWriteArrayList<>();
-            CompletableFuture<Place> place = new CompletableFuture<>();
-            place.complete(new Place(new Places(store.calls()), shared, lease, "queue", "owner", token -> {
+            CompletableFuture<QueueEntryRef> place = new CompletableFuture<>();
+            place.complete(new QueueEntryRef(new QueueEntries(store.calls()), shared, lease, "queue", "owner", token -> {
                 asked.add(token);
                 if (token > 0) {
                     return CompletableFuture.completedFuture(token);
                 }
                 place.join().granted(7);
-                place.join().answered(1, null);
-                place.join().giveBack();
+                place.join().onResponse(1, null);
+                place.join().releaseAbandoned();
                 return CompletableFuture.failedFuture(
                         new StoreException(ErrorCode.LOCK_NOT_HELD, "it had not come when the member looked"));
             }));

@@ -11,16 +11,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt to acquire a lock, from joining the queue until the grant, a failure or cancellation. */
-final class Asking {
+final class LockAcquisition {
     private final Calls calls;
     private final String name;
-    private final Place place;
-    private final Awaited<HeldLock> asked;
-    private final LongCall<LockRequest, LockResponse> call;
+    private final QueueEntryRef place;
+    private final AbandonableFuture<HeldLock> asked;
+    private final LongPollCall<LockRequest, LockResponse> call;
     private final Consumer<StoreException> onLoss = this::lost;
 
-    private Asking(
-            Calls calls, String name, Place place, Awaited<HeldLock> asked, LongCall<LockRequest, LockResponse> call) {
+    private LockAcquisition(
+            Calls calls, String name, QueueEntryRef place, AbandonableFuture<HeldLock> asked, LongPollCall<LockRequest, LockResponse> call) {
         this.calls = calls;
         this.name = name;
         this.place = place;
@@ -30,25 +30,25 @@ final class Asking {
 
     /** Requests a lock, using a reference to the shared lease. */
     static void start(
-            Places places,
+            QueueEntries places,
             SharedLease shared,
             Lease lease,
             LockRequest request,
             String owner,
-            Awaited<HeldLock> asked) {
+            AbandonableFuture<HeldLock> asked) {
         Calls calls = places.calls();
         LockRequest complete = request.toBuilder()
                 .setNamespace(calls.namespace())
                 .setOwner(owner)
                 .setLeaseId(lease.id())
                 .build();
-        Place place = new Place(
+        QueueEntryRef place = new QueueEntryRef(
                 places, shared, lease, request.getName(), owner, token -> GrantedLock.unlock(calls, complete, token));
-        LongCall<LockRequest, LockResponse> call =
-                new LongCall<>(calls, LocksGrpc.getLockMethod(), request.getWaitMs(), waitMs -> complete.toBuilder()
+        LongPollCall<LockRequest, LockResponse> call =
+                new LongPollCall<>(calls, LocksGrpc.getLockMethod(), request.getWaitMs(), waitMs -> complete.toBuilder()
                         .setWaitMs(waitMs)
                         .build());
-        new Asking(calls, request.getName(), place, asked, call).start();
+        new LockAcquisition(calls, request.getName(), place, asked, call).start();
     }
 
     private void start() {
@@ -59,7 +59,7 @@ final class Asking {
         });
         // The members send nothing while a call waits, so the lease is the first to report a loss.
         place.listen(onLoss);
-        var unused = call.whenComplete(this::answered);
+        var unused = call.whenComplete(this::onResponse);
         var unusedCall = call.startAfter(place.free());
     }
 
@@ -70,20 +70,20 @@ final class Asking {
         }
     }
 
-    private void answered(@Nullable LockResponse response, @Nullable Throwable failure) {
+    private void onResponse(@Nullable LockResponse response, @Nullable Throwable failure) {
         place.unlisten(onLoss);
         if (response == null) {
             Throwable cause = failure == null ? new IllegalStateException("no response") : GrpcErrors.unwrap(failure);
-            place.answered(call.attempts(), cause);
+            place.onResponse(call.attempts(), cause);
             asked.fail(cause);
             return;
         }
         calls.saw(response.getHeader().getRevision());
         place.granted(response.getToken());
-        place.answered(call.attempts(), null);
+        place.onResponse(call.attempts(), null);
         GrantedLock granted = new GrantedLock(calls, place, name);
         if (!asked.settle(granted)) {
-            granted.giveBack();
+            granted.releaseAbandoned();
         }
     }
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
  * Reference counts for a client's entries in lock queues and barriers. An owner has one entry per lease, however many
  * of its requests wait for it or hold it. The entry is removed when the last reference is dropped.
  */
-final class Places {
+final class QueueEntries {
     /** The identity of an entry in the cluster. */
     record Id(String queue, String owner, long leaseId) {}
 
@@ -17,9 +17,9 @@ final class Places {
 
     private final Calls calls;
     private final Map<Id, Integer> users = new HashMap<>();
-    private final Map<Id, GivingUp> givenUp = new HashMap<>();
+    private final Map<Id, QueueEntryRemoval> removals = new HashMap<>();
 
-    Places(Calls calls) {
+    QueueEntries(Calls calls) {
         this.calls = calls;
     }
 
@@ -35,12 +35,12 @@ final class Places {
      */
     synchronized CompletableFuture<Void> join(Id id) {
         users.merge(id, 1, Integer::sum);
-        GivingUp before = givenUp.get(id);
+        QueueEntryRemoval before = removals.get(id);
         return before == null ? NOTHING : before.done();
     }
 
     /** Drops a reference to an entry that is known to be gone, or to expire on its own. */
-    synchronized void forget(Id id) {
+    synchronized void dropReference(Id id) {
         users.computeIfPresent(id, (same, count) -> count == 1 ? null : count - 1);
     }
 
@@ -49,13 +49,13 @@ final class Places {
      *
      * @return the result of the first removal attempt
      */
-    CompletableFuture<Void> leave(Id id, GivingUp givingUp) {
+    CompletableFuture<Void> leave(Id id, QueueEntryRemoval givingUp) {
         synchronized (this) {
-            forget(id);
+            dropReference(id);
             if (users.containsKey(id)) {
                 return NOTHING;
             }
-            givenUp.put(id, givingUp);
+            removals.put(id, givingUp);
         }
         return start(id, givingUp);
     }
@@ -64,35 +64,35 @@ final class Places {
      * Removes an unreferenced entry that may still exist, after any pending removal. New requests wait for this to
      * finish.
      */
-    void clear(Id id, GivingUp givingUp) {
-        GivingUp before;
+    void clear(Id id, QueueEntryRemoval givingUp) {
+        QueueEntryRemoval before;
         synchronized (this) {
             if (users.containsKey(id)) {
                 return;
             }
-            before = givenUp.putIfAbsent(id, givingUp);
+            before = removals.putIfAbsent(id, givingUp);
         }
         if (before == null) {
             var unused = start(id, givingUp);
         } else {
             var unused = before.done().whenComplete((done, failure) -> {
-                forgetGivenUp(id, before);
+                clearRemoval(id, before);
                 clear(id, givingUp);
             });
         }
     }
 
-    private CompletableFuture<Void> start(Id id, GivingUp givingUp) {
-        var unused = givingUp.done().whenComplete((done, failure) -> forgetGivenUp(id, givingUp));
+    private CompletableFuture<Void> start(Id id, QueueEntryRemoval givingUp) {
+        var unused = givingUp.done().whenComplete((done, failure) -> clearRemoval(id, givingUp));
         return givingUp.start();
     }
 
-    private synchronized void forgetGivenUp(Id id, GivingUp ended) {
-        givenUp.remove(id, ended);
+    private synchronized void clearRemoval(Id id, QueueEntryRemoval ended) {
+        removals.remove(id, ended);
     }
 
     /** Whether an entry has no references and no pending removal. */
     synchronized boolean isFree(Id id) {
-        return !users.containsKey(id) && !givenUp.containsKey(id);
+        return !users.containsKey(id) && !removals.containsKey(id);
     }
 }

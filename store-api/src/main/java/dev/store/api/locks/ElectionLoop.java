@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The leader election loop: a thread that campaigns, runs the task while it is the leader, and campaigns again. */
-final class Leading implements Leadership {
+final class ElectionLoop implements Leadership {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(100), Duration.ofSeconds(5));
 
     private final Calls calls;
@@ -27,7 +27,7 @@ final class Leading implements Leadership {
      *
      * @param campaign campaigns once
      */
-    Leading(Calls calls, String name, Supplier<CompletableFuture<HeldLock>> campaign, LeaderWork work) {
+    ElectionLoop(Calls calls, String name, Supplier<CompletableFuture<HeldLock>> campaign, LeaderWork work) {
         this.calls = calls;
         this.campaign = campaign;
         this.work = work;
@@ -35,7 +35,7 @@ final class Leading implements Leadership {
         thread.setDaemon(true);
     }
 
-    Leading start() {
+    ElectionLoop start() {
         thread.start();
         return this;
     }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A future that cleans up when the caller abandons it by cancelling it, timing it out or completing it. The cleanup
  * runs first, so that the caller's own callbacks cannot delay it.
  */
-final class Awaited<T> extends CompletableFuture<T> {
+final class AbandonableFuture<T> extends CompletableFuture<T> {
     private final AtomicBoolean decided = new AtomicBoolean();
     private @Nullable Runnable abandon;
     private boolean abandoned;

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * If the member fails, or does not respond after the wait time, the call is retried on another member, which finds the
  * existing queue entry. Cancelling the call leaves it unknown whether that entry still exists.
  */
-final class LongCall<Q, R> extends CompletableFuture<R> {
+final class LongPollCall<Q, R> extends CompletableFuture<R> {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(25), Duration.ofSeconds(1));
     /** How long the call keeps trying members after its wait time is over. */
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration FAILOVER_TIMEOUT = Duration.ofSeconds(5);
     /** How long after the wait time a member's response may arrive before the member counts as unresponsive. */
-    private static final Duration LATENESS = Duration.ofMillis(1500);
+    private static final Duration RESPONSE_GRACE = Duration.ofMillis(1500);
 
     private final Calls calls;
     private final MethodDescriptor<Q, R> method;
@@ -35,21 +35,21 @@ final class LongCall<Q, R> extends CompletableFuture<R> {
      *
      * @param request builds the request for the remaining wait time, in ms
      */
-    LongCall(Calls calls, MethodDescriptor<Q, R> method, long waitMs, LongFunction<Q> request) {
+    LongPollCall(Calls calls, MethodDescriptor<Q, R> method, long waitMs, LongFunction<Q> request) {
         this.calls = calls;
         this.method = method;
         this.request = request;
         this.waitEndsNanos = System.nanoTime() + waitMs * 1_000_000L;
     }
 
-    LongCall<Q, R> start() {
+    LongPollCall<Q, R> start() {
         return startAfter(CompletableFuture.completedFuture(null));
     }
 
     /** Starts after another future completes. The call still times out if that never happens. */
-    LongCall<Q, R> startAfter(CompletableFuture<Void> other) {
-        setClock(leftNanos() + LATENESS.toNanos());
-        var unused = whenComplete((answer, failure) -> end());
+    LongPollCall<Q, R> startAfter(CompletableFuture<Void> other) {
+        setClock(leftNanos() + RESPONSE_GRACE.toNanos());
+        var unused = whenComplete((response, failure) -> end());
         var unusedToo = other.whenComplete((done, failure) -> attempt());
         return this;
     }
@@ -79,11 +79,11 @@ final class LongCall<Q, R> extends CompletableFuture<R> {
                     calls.closed() ? ErrorCode.CANCELED : ErrorCode.DEADLINE_EXCEEDED,
                     calls.closed()
                             ? "client: closed (expected: open)"
-                            : "no member responded within " + PATIENCE.toSeconds() + " s after the end of the wait"));
+                            : "no member responded within " + FAILOVER_TIMEOUT.toSeconds() + " s after the end of the wait"));
             return;
         }
         Attempt hung = takeCurrent();
-        setClock(LATENESS.toNanos());
+        setClock(RESPONSE_GRACE.toNanos());
         if (hung != null) {
             hung.leave();
             attempt();
@@ -131,7 +131,7 @@ final class LongCall<Q, R> extends CompletableFuture<R> {
 
     private final class Attempt implements Calls.StreamListener<R> {
         private volatile Calls.@Nullable Stream<Q> stream;
-        private @Nullable R answer;
+        private @Nullable R response;
 
         void cancel() {
             Calls.Stream<Q> open = stream;
@@ -149,22 +149,22 @@ final class LongCall<Q, R> extends CompletableFuture<R> {
 
         @Override
         public void onMessage(R message) {
-            answer = message;
+            response = message;
         }
 
         @Override
         public void onEnd(@Nullable StoreException error) {
-            synchronized (LongCall.this) {
+            synchronized (LongPollCall.this) {
                 if (current != this) {
                     return;
                 }
                 current = null;
             }
-            R message = answer;
+            R message = response;
             if (error == null && message != null) {
                 calls.completions().execute(() -> complete(message));
             } else if (error != null && again(error)) {
-                var unused = calls.after(BACKOFF.pause(attempts), LongCall.this::attempt);
+                var unused = calls.after(BACKOFF.pause(attempts), LongPollCall.this::attempt);
             } else {
                 fail(error != null ? error : new StoreException(ErrorCode.INTERNAL, "response: none (expected: one)"));
             }
@@ -180,6 +180,6 @@ final class LongCall<Q, R> extends CompletableFuture<R> {
     }
 
     private boolean inTime() {
-        return System.nanoTime() - waitEndsNanos < PATIENCE.toNanos();
+        return System.nanoTime() - waitEndsNanos < FAILOVER_TIMEOUT.toNanos();
     }
 }

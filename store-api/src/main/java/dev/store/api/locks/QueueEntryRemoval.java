@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Removes an abandoned queue entry, and retries until the cluster confirms the removal. If the entry's lease is no
  * longer renewed, the entry expires with it.
  */
-final class GivingUp {
+final class QueueEntryRemoval {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(100), Duration.ofSeconds(5));
 
     private final Calls calls;
@@ -33,7 +33,7 @@ final class GivingUp {
      *
      * @param request sends one request to remove the entry
      */
-    GivingUp(Calls calls, SharedLease shared, Lease lease, Supplier<CompletableFuture<?>> request) {
+    QueueEntryRemoval(Calls calls, SharedLease shared, Lease lease, Supplier<CompletableFuture<?>> request) {
         this.calls = calls;
         this.shared = shared;
         this.lease = lease;
@@ -57,12 +57,12 @@ final class GivingUp {
 
     // Each attempt is started by the completion of the previous one.
     private void attempt() {
-        var unused = request.get().whenComplete((answer, failure) -> answered(failure));
+        var unused = request.get().whenComplete((response, failure) -> onResponse(failure));
     }
 
-    private void answered(@Nullable Throwable failure) {
+    private void onResponse(@Nullable Throwable failure) {
         StoreException error = failure == null ? null : GrpcErrors.fromGrpc(failure);
-        if (error == null || isAnswer(error.code()) || calls.closed() || leaseIsOver()) {
+        if (error == null || isFinal(error.code()) || calls.closed() || leaseIsOver()) {
             done.complete(null);
         } else {
             // Stop renewing the lease if it has no other users, so that the entry expires even if all retries fail.
@@ -77,7 +77,7 @@ final class GivingUp {
     }
 
     /** Whether an error is final, so that there is no point in retrying. */
-    private static boolean isAnswer(ErrorCode code) {
+    private static boolean isFinal(ErrorCode code) {
         return switch (code) {
             case LOCK_NOT_HELD, LEASE_NOT_FOUND, ALREADY_APPLIED, INVALID_ARGUMENT, UNIMPLEMENTED -> true;
             default -> false;

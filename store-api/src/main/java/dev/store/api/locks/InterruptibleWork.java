@@ -5,15 +5,15 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a task on the caller's thread, and interrupts it if its lock is lost. */
-final class HeldWork {
+final class InterruptibleWork {
     private final Thread thread = Thread.currentThread();
     private boolean ended;
     private boolean interrupted;
 
-    private HeldWork() {}
+    private InterruptibleWork() {}
 
     static <T> T run(HeldLock lock, Callable<T> work) throws Exception {
-        HeldWork run = new HeldWork();
+        InterruptibleWork run = new InterruptibleWork();
         var lost = lock.lost();
         var unused = lost.thenAccept(cause -> run.interrupt());
         T done;
