@@ -57,7 +57,7 @@ class TypedTextTest {
                 "999999999999999w",
                 "५s"
             })
-    void whatIsNoTimeIsNotGuessed(String typed) {
+    void anInvalidDurationIsRejected(String typed) {
         assertThat(TimeText.parse(typed)).isNull();
     }
 
@@ -88,7 +88,7 @@ class TypedTextTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "-1", "0.5b", "1.0001k", "99999999999999999999", "5x", "MiB", "_5"})
-    void whatIsNoSizeIsNotGuessed(String typed) {
+    void anInvalidSizeIsRejected(String typed) {
         assertThat(SizeText.parse(typed)).isNull();
     }
 
@@ -114,7 +114,7 @@ class TypedTextTest {
         "a, host:port",
         ":1, host:port"
     })
-    void whatIsNoAddressIsRefusedWithWhatWasExpected(String typed, String expected) {
+    void anInvalidAddressIsRejectedWithTheExpectedForm(String typed, String expected) {
         assertThatThrownBy(() -> HostPorts.parse(typed, null))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("\"" + typed + "\"")
@@ -134,7 +134,7 @@ class TypedTextTest {
     }
 
     @Property(tries = 300, seed = "18")
-    void whatIsPrintedIsReadBack(@ForAll @IntRange(min = 1, max = 65_535) int port, @ForAll("hosts") String host) {
+    void addressesRoundTrip(@ForAll @IntRange(min = 1, max = 65_535) int port, @ForAll("hosts") String host) {
         HostPort address = new HostPort(host, port);
 
         assertThat(HostPorts.parse(address.toString(), null)).containsExactly(address);
@@ -147,7 +147,7 @@ class TypedTextTest {
     }
 
     @Property(tries = 500, seed = "18")
-    void noTextIsMoreThanRefused(@ForAll @StringLength(max = 300) String typed) {
+    void noInputCausesAnUnexpectedException(@ForAll @StringLength(max = 300) String typed) {
         Duration time = TimeText.parse(typed);
         Long size = SizeText.parse(typed);
 
