@@ -18,6 +18,6 @@ public final class PemText {
 
     /** The private key in a file, which must be that of the certificate. */
     public static PrivateKey key(Path file, X509Certificate certificate) {
-        return OwnIdentity.key(file, certificate);
+        return CertificateAndKey.key(file, certificate);
     }
 }

@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
 public final class TlsFiles {
     private final TrustManager @Nullable [] trust;
     private final KeyManager @Nullable [] keys;
-    private final @Nullable Reread<OwnIdentity> own;
+    private final @Nullable ReloadingValue<CertificateAndKey> own;
 
-    private TlsFiles(TrustManager @Nullable [] trust, @Nullable Reread<OwnIdentity> own) {
+    private TlsFiles(TrustManager @Nullable [] trust, @Nullable ReloadingValue<CertificateAndKey> own) {
         this.trust = trust;
         this.own = own;
-        this.keys = own == null ? null : new KeyManager[] {new FreshKeyManager(own)};
+        this.keys = own == null ? null : new KeyManager[] {new ReloadingKeyManager(own)};
     }
 
     /**
@@ -36,7 +36,7 @@ public final class TlsFiles {
      * @throws IllegalArgumentException if a file cannot be read, the certificate has expired, or the key does not match
      */
     public static TlsFiles read(@Nullable Path authorities, @Nullable Path certificate, @Nullable Path key) {
-        TrustManager[] trust = authorities == null ? null : new TrustManager[] {new FreshTrustManager(authorities)};
+        TrustManager[] trust = authorities == null ? null : new TrustManager[] {new ReloadingTrustManager(authorities)};
         if (certificate == null) {
             if (key != null) {
                 throw new IllegalArgumentException(key + ": a key alone (expected: its certificate too)");
@@ -44,8 +44,8 @@ public final class TlsFiles {
             return new TlsFiles(trust, null);
         }
         Path secret = key == null ? certificate : key;
-        Reread<OwnIdentity> own =
-                new Reread<>(List.of(certificate, secret), () -> OwnIdentity.read(certificate, secret));
+        ReloadingValue<CertificateAndKey> own =
+                new ReloadingValue<>(List.of(certificate, secret), () -> CertificateAndKey.read(certificate, secret));
         var unused = own.get().checkTime(certificate);
         return new TlsFiles(trust, own);
     }

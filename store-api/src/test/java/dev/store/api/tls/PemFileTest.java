@@ -21,19 +21,19 @@ import org.junit.jupiter.api.io.TempDir;
 /** Clients and members read keys with this one class, in every form that OpenSSL writes. */
 class PemFileTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void everyKeyFormIsRead() throws Exception {
         for (Algorithm algorithm : List.of(Algorithm.ecp256, Algorithm.ecp384, Algorithm.rsa2048, Algorithm.ed25519)) {
             X509Bundle bundle = certificate(algorithm);
-            Path certificate = Files.writeString(folder.resolve("own.crt"), bundle.getCertificatePEM());
+            Path certificate = Files.writeString(directory.resolve("own.crt"), bundle.getCertificatePEM());
             for (String form : forms(bundle)) {
                 for (String text : List.of(
                         form,
                         "\uFEFFBag Attributes\r\n" + form.replace("\n", "\r\n"),
                         bundle.getCertificatePEM() + form)) {
-                    Path key = Files.writeString(folder.resolve("own.key"), text);
+                    Path key = Files.writeString(directory.resolve("own.key"), text);
 
                     assertThat(TlsFiles.read(null, certificate, key).certificate())
                             .as("%s", text)
@@ -48,12 +48,12 @@ class PemFileTest {
         X509Bundle own = certificate(Algorithm.ecp256);
         for (Algorithm algorithm : List.of(Algorithm.ecp256, Algorithm.ecp384, Algorithm.ed25519)) {
             for (String form : forms(certificate(algorithm))) {
-                Path key = Files.writeString(folder.resolve("other.key"), form);
+                Path key = Files.writeString(directory.resolve("other.key"), form);
                 assertThatThrownBy(() -> PemText.key(key, own.getCertificate()))
                         .hasMessageContaining("is not the key of");
             }
         }
-        Path encrypted = Files.writeString(folder.resolve("encrypted.key"), pem("ENCRYPTED PRIVATE KEY", new byte[9]));
+        Path encrypted = Files.writeString(directory.resolve("encrypted.key"), pem("ENCRYPTED PRIVATE KEY", new byte[9]));
         assertThatThrownBy(() -> PemText.key(encrypted, own.getCertificate())).hasMessageContaining("openssl pkey");
     }
 

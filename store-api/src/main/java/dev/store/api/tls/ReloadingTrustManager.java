@@ -17,11 +17,11 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * A trust manager that reloads the CA file for each new connection if it has changed. The JVM verifies chains and host
  * names.
  */
-final class FreshTrustManager extends X509ExtendedTrustManager {
-    private final Reread<X509ExtendedTrustManager> files;
+final class ReloadingTrustManager extends X509ExtendedTrustManager {
+    private final ReloadingValue<X509ExtendedTrustManager> files;
 
-    FreshTrustManager(Path authorities) {
-        this.files = new Reread<>(List.of(authorities), () -> read(authorities));
+    ReloadingTrustManager(Path authorities) {
+        this.files = new ReloadingValue<>(List.of(authorities), () -> read(authorities));
     }
 
     private static X509ExtendedTrustManager read(Path authorities) {

@@ -11,18 +11,18 @@ import java.util.List;
  *
  * @param chain the chain, starting with the client's own certificate
  */
-record OwnIdentity(List<X509Certificate> chain, PrivateKey key) {
+record CertificateAndKey(List<X509Certificate> chain, PrivateKey key) {
     /**
      * Reads both files.
      *
      * @throws IllegalArgumentException if they cannot be read, or the key does not match the certificate
      */
-    static OwnIdentity read(Path certificate, Path key) {
+    static CertificateAndKey read(Path certificate, Path key) {
         PemFile certificates = PemFile.read(certificate);
         List<X509Certificate> chain = certificates.certificates();
         // A pipe that holds both can be read only once.
         PemFile keys = key.equals(certificate) ? certificates : PemFile.read(key);
-        return new OwnIdentity(List.copyOf(chain), key(keys, chain.get(0)));
+        return new CertificateAndKey(List.copyOf(chain), key(keys, chain.get(0)));
     }
 
     /** Reads the key in a file, which must match the certificate. */
@@ -37,7 +37,7 @@ record OwnIdentity(List<X509Certificate> chain, PrivateKey key) {
     }
 
     /** Checks the certificate's validity period, because a member would reject it without a useful explanation. */
-    OwnIdentity checkTime(Path certificate) {
+    CertificateAndKey checkTime(Path certificate) {
         X509Certificate own = chain.get(0);
         Instant now = Instant.now();
         Instant from = own.getNotBefore().toInstant();

@@ -15,21 +15,21 @@ import org.jspecify.annotations.Nullable;
  * handshake first asks for an alias, and then for its certificate and key. Each version of the files therefore has its
  * own alias.
  */
-final class FreshKeyManager extends X509ExtendedKeyManager {
+final class ReloadingKeyManager extends X509ExtendedKeyManager {
     private static final int VERSIONS_KEPT = 4;
 
-    private final Reread<OwnIdentity> files;
-    private final Map<String, OwnIdentity> versions = new LinkedHashMap<>();
+    private final ReloadingValue<CertificateAndKey> files;
+    private final Map<String, CertificateAndKey> versions = new LinkedHashMap<>();
     private long made;
-    private @Nullable OwnIdentity newest;
+    private @Nullable CertificateAndKey newest;
     private String name = "";
 
-    FreshKeyManager(Reread<OwnIdentity> files) {
+    ReloadingKeyManager(ReloadingValue<CertificateAndKey> files) {
         this.files = files;
     }
 
     private synchronized String newestName() {
-        OwnIdentity present = files.get();
+        CertificateAndKey present = files.get();
         if (!present.equals(newest)) {
             newest = present;
             name = "version-" + ++made;
@@ -54,13 +54,13 @@ final class FreshKeyManager extends X509ExtendedKeyManager {
 
     @Override
     public synchronized X509Certificate @Nullable [] getCertificateChain(String alias) {
-        OwnIdentity version = versions.get(alias);
+        CertificateAndKey version = versions.get(alias);
         return version == null ? null : version.chain().toArray(new X509Certificate[0]);
     }
 
     @Override
     public synchronized @Nullable PrivateKey getPrivateKey(String alias) {
-        OwnIdentity version = versions.get(alias);
+        CertificateAndKey version = versions.get(alias);
         return version == null ? null : version.key();
     }
 

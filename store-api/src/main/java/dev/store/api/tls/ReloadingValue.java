@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  *
  * @param <T> the type of the value
  */
-final class Reread<T> {
+final class ReloadingValue<T> {
     private final List<Path> files;
     private final Supplier<T> reader;
 
@@ -25,7 +25,7 @@ final class Reread<T> {
     private T value;
 
     /** Loads the value, and propagates the reader's exceptions. */
-    Reread(List<Path> files, Supplier<T> reader) {
+    ReloadingValue(List<Path> files, Supplier<T> reader) {
         this.files = files;
         this.reader = reader;
         boolean anyPipe = false;
