@@ -21,7 +21,7 @@ final class CallCondition {
      * @param value extracts the attribute from a call; returns null if it is absent
      */
     private record Part(
-            String of, String expected, Function<SeenCall, @Nullable String> value, Predicate<@Nullable String> test) {}
+            String of, String expected, Function<NormalizedCall, @Nullable String> value, Predicate<@Nullable String> test) {}
 
     private final List<Part> parts = new ArrayList<>();
 
@@ -32,14 +32,14 @@ final class CallCondition {
         condition.path(match);
         if (match.getMethodsCount() > 0) {
             List<String> methods = List.copyOf(match.getMethodsList());
-            condition.add("method", "is " + String.join(" or ", methods), SeenCall::method, seen -> methods.stream()
+            condition.add("method", "is " + String.join(" or ", methods), NormalizedCall::method, seen -> methods.stream()
                     .anyMatch(method -> method.equalsIgnoreCase(seen)));
         }
         if (match.getHostsCount() > 0) {
             List<String> hosts = match.getHostsList().stream()
                     .map(host -> host.toLowerCase(Locale.ROOT))
                     .toList();
-            condition.add("host", "is " + String.join(" or ", hosts), SeenCall::host, seen -> hosts.stream()
+            condition.add("host", "is " + String.join(" or ", hosts), NormalizedCall::host, seen -> hosts.stream()
                     .anyMatch(host -> seen != null && isHost(host, seen)));
         }
         for (TrafficValueMatch header : match.getHeadersList()) {
@@ -54,7 +54,7 @@ final class CallCondition {
 
     private void parameter(TrafficValueMatch match) {
         String of = "parameter " + match.getName();
-        Function<SeenCall, @Nullable String> value = call -> call.parameter(match.getName());
+        Function<NormalizedCall, @Nullable String> value = call -> call.parameter(match.getName());
         TrafficValueMatch raw = QueryValues.inAnyEncoding(match);
         if (raw.equals(match)) {
             value(of, match, value);
@@ -62,20 +62,20 @@ final class CallCondition {
         }
         String test = match.hasExact() ? "is " : match.getPrefix().isEmpty() ? "ends with " : "begins with ";
         String expected = test + shown(match.getExact() + match.getPrefix() + match.getSuffix());
-        there(of, match, expected, value, Pattern.compile(raw.getRegex())::matches);
+        addValueTest(of, match, expected, value, Pattern.compile(raw.getRegex())::matches);
     }
 
     private void path(TrafficMatch match) {
         if (!match.getPath().isEmpty()) {
             List<String> paths = RequestPaths.spellings(match.getPath(), false);
-            add("path", "is " + shown(match.getPath()), SeenCall::path, seen -> seen != null && paths.contains(seen));
+            add("path", "is " + shown(match.getPath()), NormalizedCall::path, seen -> seen != null && paths.contains(seen));
         }
         if (!match.getPathPrefix().isEmpty()) {
             List<String> prefixes = RequestPaths.spellings(match.getPathPrefix(), true);
             add(
                     "path",
                     "begins with " + shown(match.getPathPrefix()),
-                    SeenCall::path,
+                    NormalizedCall::path,
                     seen -> seen != null && prefixes.stream().anyMatch(seen::startsWith));
         }
         if (!match.getPathRegex().isEmpty()) {
@@ -83,7 +83,7 @@ final class CallCondition {
             add(
                     "path",
                     "matches " + shown(match.getPathRegex()),
-                    SeenCall::path,
+                    NormalizedCall::path,
                     seen -> seen != null && pattern.matches(seen));
         }
     }
@@ -95,20 +95,20 @@ final class CallCondition {
                         : host.equals(wanted));
     }
 
-    private void value(String of, TrafficValueMatch match, Function<SeenCall, @Nullable String> value) {
+    private void value(String of, TrafficValueMatch match, Function<NormalizedCall, @Nullable String> value) {
         if (match.hasExact()) {
-            there(of, match, "is " + shown(match.getExact()), value, match.getExact()::equals);
+            addValueTest(of, match, "is " + shown(match.getExact()), value, match.getExact()::equals);
         } else if (!match.getPrefix().isEmpty()) {
-            there(
+            addValueTest(
                     of,
                     match,
                     "begins with " + shown(match.getPrefix()),
                     value,
                     seen -> seen.startsWith(match.getPrefix()));
         } else if (!match.getSuffix().isEmpty()) {
-            there(of, match, "ends with " + shown(match.getSuffix()), value, seen -> seen.endsWith(match.getSuffix()));
+            addValueTest(of, match, "ends with " + shown(match.getSuffix()), value, seen -> seen.endsWith(match.getSuffix()));
         } else if (!match.getRegex().isEmpty()) {
-            there(of, match, "matches " + shown(match.getRegex()), value, Pattern.compile(match.getRegex())::matches);
+            addValueTest(of, match, "matches " + shown(match.getRegex()), value, Pattern.compile(match.getRegex())::matches);
         } else {
             boolean present = (!match.hasPresent() || match.getPresent()) != match.getInvert();
             add(of, present ? "is present" : "is absent", value, seen -> (seen != null) == present);
@@ -116,11 +116,11 @@ final class CallCondition {
     }
 
     /** Adds a condition on a value. As in Envoy, an absent value fails the test even if the test is inverted. */
-    private void there(
+    private void addValueTest(
             String of,
             TrafficValueMatch match,
             String expected,
-            Function<SeenCall, @Nullable String> value,
+            Function<NormalizedCall, @Nullable String> value,
             Predicate<String> test) {
         boolean wanted = !match.getInvert();
         add(
@@ -131,11 +131,11 @@ final class CallCondition {
     }
 
     private void add(
-            String of, String expected, Function<SeenCall, @Nullable String> value, Predicate<@Nullable String> test) {
+            String of, String expected, Function<NormalizedCall, @Nullable String> value, Predicate<@Nullable String> test) {
         parts.add(new Part(of, expected, value, test));
     }
 
-    boolean holds(SeenCall call) {
+    boolean matches(NormalizedCall call) {
         for (Part part : parts) {
             if (!part.test.test(part.value.apply(call))) {
                 return false;
@@ -145,7 +145,7 @@ final class CallCondition {
     }
 
     /** Describes why the call matches, or the first condition that it fails. */
-    String reason(SeenCall call) {
+    String reason(NormalizedCall call) {
         List<String> held = new ArrayList<>();
         for (Part part : parts) {
             String value = part.value.apply(call);

@@ -34,7 +34,7 @@ public final class RouteMatching {
 
     /** The first matching route; empty if none matches, in which case the call goes to all instances. */
     public Optional<TrafficRoute> route(TrafficCall call) {
-        SeenCall seen = new SeenCall(call, service);
+        NormalizedCall seen = new NormalizedCall(call, service);
         for (Compiled compiled : routes) {
             if (matches(compiled, seen)) {
                 return Optional.of(compiled.route);
@@ -45,7 +45,7 @@ public final class RouteMatching {
 
     /** The routes up to the first matching one, each with the reason why it does or does not match. */
     public List<TrafficStep> steps(TrafficCall call) {
-        SeenCall seen = new SeenCall(call, service);
+        NormalizedCall seen = new NormalizedCall(call, service);
         List<TrafficStep> steps = new ArrayList<>();
         for (Compiled compiled : routes) {
             boolean matched = matches(compiled, seen);
@@ -66,25 +66,25 @@ public final class RouteMatching {
         return route.getName().isEmpty() ? "routes[" + index + "]" : route.getName();
     }
 
-    private static boolean matches(Compiled compiled, SeenCall call) {
+    private static boolean matches(Compiled compiled, NormalizedCall call) {
         if (compiled.conditions.isEmpty()) {
             return true;
         }
         for (CallCondition condition : compiled.conditions) {
-            if (condition.holds(call)) {
+            if (condition.matches(call)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static String reason(Compiled compiled, SeenCall call) {
+    private static String reason(Compiled compiled, NormalizedCall call) {
         if (compiled.conditions.isEmpty()) {
             return "matches every call";
         }
         List<String> reasons = new ArrayList<>();
         for (CallCondition condition : compiled.conditions) {
-            if (condition.holds(call)) {
+            if (condition.matches(call)) {
                 return condition.reason(call);
             }
             reasons.add(condition.reason(call));

@@ -25,18 +25,18 @@ import org.junit.jupiter.api.Test;
 
 /** Tests route matching, weighted targets, subsets and effective rules. */
 class RouteMatchingTest {
-    private record Asked(String method, String host, String path, Map<String, String> headers) implements TrafficCall {
+    private record TestCall(String method, String host, String path, Map<String, String> headers) implements TrafficCall {
         @Override
         public @Nullable String header(String name) {
             return headers.get(name);
         }
     }
 
-    private static Asked get(String path) {
-        return new Asked("GET", "shop.example.com:8443", path, Map.of("x-canary", "yes"));
+    private static TestCall get(String path) {
+        return new TestCall("GET", "shop.example.com:8443", path, Map.of("x-canary", "yes"));
     }
 
-    private static boolean matches(TrafficMatch.Builder match, Asked call) {
+    private static boolean matches(TrafficMatch.Builder match, TestCall call) {
         TrafficRoute route = TrafficRoute.newBuilder().addMatches(match).build();
         return new RouteMatching(TrafficPolicy.newBuilder().addRoutes(route).build())
                 .route(call)
@@ -70,7 +70,7 @@ class RouteMatchingTest {
 
     @Test
     void headersMatchByValueAndOneThatIsAbsentMatchesOnlyWhereItMayBe() {
-        Asked without = new Asked("GET", "", "/", Map.of());
+        TestCall without = new TestCall("GET", "", "/", Map.of());
 
         assertThat(matches(match().addHeaders(canary().setExact("yes")), get("/")))
                 .isTrue();
@@ -135,7 +135,7 @@ class RouteMatchingTest {
     @Property(tries = 300, seed = "18")
     void theFirstRouteThatMatchesAloneDecides(@ForAll("policies") TrafficPolicy policy) {
         for (String path : List.of("/", "/a", "/a/b/c", "/b")) {
-            Asked call = get(path);
+            TestCall call = get(path);
             TrafficRoute expected = policy.getRoutesList().stream()
                     .filter(route -> new RouteMatching(
                                     TrafficPolicy.newBuilder().addRoutes(route).build())
@@ -170,7 +170,7 @@ class RouteMatchingTest {
     }
 
     @Test
-    void anInstanceIsInASubsetIfAllThatTheSubsetNamesHolds() {
+    void anInstanceIsInASubsetIfItMatchesEveryField() {
         TrafficSubset subset = TrafficSubset.newBuilder()
                 .setVersion("2.0")
                 .addTags("fast")

@@ -5,7 +5,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The normalized attributes of a call that route conditions test. */
-final class SeenCall {
+final class NormalizedCall {
     private final TrafficCall call;
     private final String service;
     private final String path;
@@ -16,7 +16,7 @@ final class SeenCall {
      *
      * @param service the default host, for a call that names none
      */
-    SeenCall(TrafficCall call, String service) {
+    NormalizedCall(TrafficCall call, String service) {
         this.service = service;
         this.call = call;
         String whole = call.path();
