@@ -118,7 +118,7 @@ final class CompareCommand implements Callable<Integer> {
             freshWarmUp = Math.min(freshWarmUp, 10);
         }
         Setup setup = new Setup(
-                Home.find(),
+                Checkout.find(),
                 systems.stream().map(Peer::of).toList(),
                 jobs(),
                 blocks,

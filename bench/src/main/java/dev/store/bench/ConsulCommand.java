@@ -69,7 +69,7 @@ final class ConsulCommand implements Callable<Integer> {
             for (String system : BlockOrder.of(systems, block)) {
                 System.err.println("bench: block " + block + ", " + system);
                 try (Cluster cluster = program == null || system.equals(STORE)
-                        ? LocalCluster.start(Home.find(), NODES, "")
+                        ? LocalCluster.start(Checkout.find(), NODES, "")
                         : ConsulCluster.start(program, NODES)) {
                     measure(system, cluster);
                 }
@@ -80,11 +80,11 @@ final class ConsulCommand implements Callable<Integer> {
     }
 
     private void measure(String system, Cluster cluster) {
-        List<Figure> figures = new ArrayList<>();
-        figures.addAll(new Resolving(cluster, System.err).measure(plan(freshWarmUp), plan(warmUp)));
-        figures.addAll(new Waiting(cluster, Duration.ofSeconds(seconds)).measure(waiting));
+        List<Figure> results = new ArrayList<>();
+        results.addAll(new Resolving(cluster, System.err).measure(plan(freshWarmUp), plan(warmUp)));
+        results.addAll(new Waiting(cluster, Duration.ofSeconds(seconds)).measure(waiting));
         cluster.checkAlive();
-        for (Figure each : figures) {
+        for (Figure each : results) {
             found.computeIfAbsent(each.what(), what -> new LinkedHashMap<>())
                     .computeIfAbsent(system, name -> new ArrayList<>())
                     .add(each.value());
@@ -102,13 +102,13 @@ final class ConsulCommand implements Callable<Integer> {
         rows.add(head);
         found.forEach((what, bySystem) -> {
             List<String> row = new ArrayList<>(List.of(what));
-            systems.forEach(system -> row.add(written(bySystem.getOrDefault(system, List.of()))));
+            systems.forEach(system -> row.add(format(bySystem.getOrDefault(system, List.of()))));
             rows.add(row);
         });
         return rows;
     }
 
-    private static String written(List<Double> values) {
+    private static String format(List<Double> values) {
         return String.join(
                 "; ",
                 values.stream()

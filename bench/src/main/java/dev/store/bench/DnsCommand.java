@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
 final class DnsCommand implements Callable<Integer> {
     private static final String RESOLVE = "service-resolve";
     private static final String NAME = "resolved.service.store";
-    private static final int AFTER_CLIENTS = 3;
+    private static final int DNS_PORT_OFFSET = 3;
     private static final int TYPE_A = 1;
     private static final int TYPE_SRV = 33;
 
@@ -47,10 +47,10 @@ final class DnsCommand implements Callable<Integer> {
     public Integer call() {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("work", "per second", "p50 ms", "p99 ms", "server µs", "errors"));
-        try (CommandCluster cluster = CommandCluster.start(Home.find(), false);
+        try (CommandCluster cluster = CommandCluster.start(Checkout.find(), false);
                 Connections connections = new Connections(cluster.endpoints().subList(0, 1), 8, 2)) {
             HostPort node = HostPort.parse(cluster.endpoints().get(0), null);
-            InetSocketAddress dns = new InetSocketAddress(node.host(), node.port() + AFTER_CLIENTS);
+            InetSocketAddress dns = new InetSocketAddress(node.host(), node.port() + DNS_PORT_OFFSET);
             Driver driver = new Driver(new Servers(cluster.pids(), cluster.folder()), System.err);
             // The first workload registers the service that all three resolve.
             for (Workload load : List.of(

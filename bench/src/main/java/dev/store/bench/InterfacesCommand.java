@@ -27,7 +27,7 @@ final class InterfacesCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (CommandCluster cluster = CommandCluster.start(Home.find(), false);
+        try (CommandCluster cluster = CommandCluster.start(Checkout.find(), false);
                 Interfaces interfaces = new Interfaces(
                         cluster.endpoints().get(0), cluster.endpoints().get(1))) {
             // The first pass is the warm-up.
@@ -39,13 +39,13 @@ final class InterfacesCommand implements Callable<Integer> {
 
     private static List<List<String>> rows(Map<String, Map<String, Delay>> delays) {
         List<List<String>> rows = new ArrayList<>();
-        delays.forEach((told, seen) -> {
+        delays.forEach((writer, seen) -> {
             if (rows.isEmpty()) {
                 List<String> head = new ArrayList<>(List.of("registered through; p50, max ms"));
                 head.addAll(seen.keySet());
                 rows.add(head);
             }
-            List<String> row = new ArrayList<>(List.of(told));
+            List<String> row = new ArrayList<>(List.of(writer));
             seen.values()
                     .forEach(delay ->
                             row.add(String.format(Locale.ROOT, "%.0f, %.0f", delay.median(), delay.longest())));

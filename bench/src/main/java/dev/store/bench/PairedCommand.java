@@ -36,7 +36,7 @@ final class PairedCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         PairedComparison comparison = new PairedComparison(workloads, rounds, Duration.ofSeconds(warmUp), System.err);
-        System.out.println(comparison.run(Home.requireBuilt(base), Home.find()));
+        System.out.println(comparison.run(Checkout.requireBuilt(base), Checkout.find()));
         return 0;
     }
 }

@@ -50,7 +50,7 @@ final class ReportCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Report report = new Report(
-                Home.find(), jvmOptions, Duration.ofSeconds(warmUp), Duration.ofSeconds(seconds), keys, System.err);
+                Checkout.find(), jvmOptions, Duration.ofSeconds(warmUp), Duration.ofSeconds(seconds), keys, System.err);
         for (Section section : wanted()) {
             report.measure(section);
         }

@@ -127,7 +127,7 @@ final class RunCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Output written = Output.of(output);
+        OutputFormat written = OutputFormat.of(output);
         workloads.forEach(Workloads::checkName);
         LoadSettings settings = new LoadSettings(
                 keySpace,
@@ -144,7 +144,7 @@ final class RunCommand implements Callable<Integer> {
         List<Measurement> measurements;
         if (endpoints.isEmpty()) {
             System.err.printf("bench: starting %d nodes%n", nodes);
-            try (LocalCluster cluster = LocalCluster.start(Home.find(), nodes, jvmOptions)) {
+            try (LocalCluster cluster = LocalCluster.start(Checkout.find(), nodes, jvmOptions)) {
                 measurements = run(cluster.endpoints(), new Servers(cluster.pids(), cluster.folder()), settings);
                 cluster.checkAlive();
             }
@@ -159,8 +159,8 @@ final class RunCommand implements Callable<Integer> {
         List<Measurement> measurements = new ArrayList<>();
         Duration warm = Duration.ofSeconds(warmUp);
         Driver driver = new Driver(servers, System.err);
-        Proof proof = new Proof(authorities, certificate, key, Proof.token(token));
-        try (Connections open = new Connections(targets, connections, threads, proof)) {
+        Proof credentials = new Proof(authorities, certificate, key, Proof.token(token));
+        try (Connections open = new Connections(targets, connections, threads, credentials)) {
             for (String name : workloads) {
                 // Only the first workload runs on a cold cluster.
                 boolean cold = measurements.isEmpty() && !servers.pids().isEmpty() && warm.compareTo(COLD) >= 0;

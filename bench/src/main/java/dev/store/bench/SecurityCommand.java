@@ -80,19 +80,19 @@ final class SecurityCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Path home = Home.find();
+        Path home = Checkout.find();
         try (CommandCluster open = CommandCluster.start(home, false);
                 CommandCluster secured = CommandCluster.start(home, true)) {
-            Proof proof = new Proof(secured.authorities(), null, null, secured.token());
+            Proof credentials = new Proof(secured.authorities(), null, null, secured.token());
             try (Connections plain = new Connections(open.endpoints(), 8, 2);
-                    Connections encrypted = new Connections(secured.endpoints(), 8, 2, proof)) {
+                    Connections encrypted = new Connections(secured.endpoints(), 8, 2, credentials)) {
                 Side without = new Side(OPEN, plain, open);
                 Side with = new Side(SECURED, encrypted, secured);
                 for (Part part : parts) {
                     if (part == Part.LOGINS) {
-                        whileOthersLogIn(encrypted, secured);
+                        measureDuringLogins(encrypted, secured);
                     } else {
-                        inTurns(part.name().toLowerCase(Locale.ROOT), List.of(without, with));
+                        alternate(part.name().toLowerCase(Locale.ROOT), List.of(without, with));
                     }
                 }
             }
@@ -101,7 +101,7 @@ final class SecurityCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void inTurns(String workload, List<Side> sides) {
+    private void alternate(String workload, List<Side> sides) {
         sides.forEach(side -> run(workload, side, warmUp));
         for (int block = 1; block <= blocks; block++) {
             BlockOrder.of(sides, block).forEach(side -> measure(workload, side));
@@ -122,7 +122,7 @@ final class SecurityCommand implements Callable<Integer> {
         }
     }
 
-    private void whileOthersLogIn(Connections connections, CommandCluster cluster) {
+    private void measureDuringLogins(Connections connections, CommandCluster cluster) {
         connections
                 .ask(
                         0,
@@ -135,9 +135,9 @@ final class SecurityCommand implements Callable<Integer> {
                 .join();
         LoginRequest login =
                 LoginRequest.newBuilder().setUser("bench").setPassword(PASSWORD).build();
-        AtomicLong answered = new AtomicLong();
+        AtomicLong succeeded = new AtomicLong();
         Runnable logIn = () -> {
-            var unused = connections.ask(1, AccessGrpc.getLoginMethod(), login).thenRun(answered::incrementAndGet);
+            var unused = connections.ask(1, AccessGrpc.getLoginMethod(), login).thenRun(succeeded::incrementAndGet);
         };
         Side with = new Side(SECURED + LOGINS, connections, cluster);
         // The first logins make the JVMs recompile the write path.
@@ -146,7 +146,7 @@ final class SecurityCommand implements Callable<Integer> {
             measure("put", new Side(SECURED + ", again", connections, cluster));
             whileRepeating(logIn, () -> measure("put", with));
         }
-        System.err.printf(Locale.ROOT, "bench: %d logins succeeded%n", answered.get());
+        System.err.printf(Locale.ROOT, "bench: %d logins succeeded%n", succeeded.get());
     }
 
     private void whileRepeating(Runnable logIn, Runnable work) {
@@ -177,9 +177,9 @@ final class SecurityCommand implements Callable<Integer> {
         return rows;
     }
 
-    private static String number(List<Measurement> all, ToDoubleFunction<Measurement> figure, double share) {
-        double[] sorted = all.stream().mapToDouble(figure).sorted().toArray();
-        double value = sorted[(int) Math.round(share * (sorted.length - 1))];
+    private static String number(List<Measurement> all, ToDoubleFunction<Measurement> metric, double quantile) {
+        double[] sorted = all.stream().mapToDouble(metric).sorted().toArray();
+        double value = sorted[(int) Math.round(quantile * (sorted.length - 1))];
         return String.format(Locale.ROOT, value < 100 ? "%.2f" : "%.0f", value);
     }
 }

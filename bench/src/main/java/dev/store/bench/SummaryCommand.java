@@ -50,7 +50,7 @@ final class SummaryCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Summary.Options options = new Summary.Options(
-                Home.find(),
+                Checkout.find(),
                 systems.stream().map(Peer::of).toList(),
                 scenarios.stream().map(Scenario::of).toList(),
                 blocks,

@@ -37,7 +37,7 @@ final class XdsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        try (CommandCluster cluster = CommandCluster.start(Home.find(), false);
+        try (CommandCluster cluster = CommandCluster.start(Checkout.find(), false);
                 Connections writers = new Connections(cluster.endpoints(), 4, 1)) {
             Registrar registrar = new Registrar(writers, services);
             registrar.register(endpoints);

@@ -40,11 +40,11 @@ class CompareIT {
             new Job(Work.PUT_KEYS, 12_000, 3));
 
     @Test
-    void etcdAndStoreDoTheSameByTheSameClientCode() {
+    void sameClientCodeRunsAllWorkloadsOnEtcdAndStore() {
         assertTrue(EtcdCluster.find().isPresent(), "etcd is not installed; on Debian, install the package etcd-server");
         ByteArrayOutputStream progress = new ByteArrayOutputStream();
         Setup setup = new Setup(
-                Home.find(),
+                Checkout.find(),
                 List.of(Peer.ETCD, Peer.STORE_ETCD),
                 JOBS,
                 1,

@@ -32,10 +32,10 @@ class LoadIT {
 
     @Test
     void everyWorkloadRunsOnARealNodeWithoutAnError() {
-        Path folder;
-        try (LocalCluster cluster = LocalCluster.start(Home.find(), 1, "");
+        Path directory;
+        try (LocalCluster cluster = LocalCluster.start(Checkout.find(), 1, "");
                 Connections connections = new Connections(cluster.endpoints(), 2, 1)) {
-            folder = cluster.folder();
+            directory = cluster.folder();
             Driver driver = new Driver(
                     new Servers(cluster.pids(), cluster.folder()),
                     new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
@@ -53,6 +53,6 @@ class LoadIT {
                 }
             }
         }
-        assertThat(Files.exists(folder)).isFalse();
+        assertThat(Files.exists(directory)).isFalse();
     }
 }

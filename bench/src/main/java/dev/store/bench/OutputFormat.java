@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The output format of {@code bench run}. */
-enum Output {
+enum OutputFormat {
     TABLE {
         @Override
         String write(List<Measurement> measurements, Map<String, Object> facts) {
@@ -28,7 +28,7 @@ enum Output {
 
     abstract String write(List<Measurement> measurements, Map<String, Object> facts);
 
-    static Output of(String name) {
+    static OutputFormat of(String name) {
         return switch (name) {
             case "table" -> TABLE;
             case "json" -> JSON;

@@ -4,10 +4,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Locates the checkout whose built server is measured. */
-final class Home {
+final class Checkout {
     private static final String SERVER = "store-dist/target/store/lib/server";
 
-    private Home() {}
+    private Checkout() {}
 
     /** Returns the absolute path of a checkout that has a built server. */
     static Path requireBuilt(Path checkout) {
@@ -24,9 +24,9 @@ final class Home {
      */
     static Path find() {
         Path start = Path.of(System.getProperty("store.home", "")).toAbsolutePath();
-        for (Path folder = start; folder != null; folder = folder.getParent()) {
-            if (Files.isDirectory(folder.resolve(SERVER))) {
-                return folder;
+        for (Path directory = start; directory != null; directory = directory.getParent()) {
+            if (Files.isDirectory(directory.resolve(SERVER))) {
+                return directory;
             }
         }
         throw new IllegalArgumentException(
