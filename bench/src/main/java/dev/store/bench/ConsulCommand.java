@@ -2,8 +2,8 @@ package dev.store.bench;
 
 import dev.store.bench.cluster.Cluster;
 import dev.store.bench.cluster.ConsulCluster;
+import dev.store.bench.cluster.Executables;
 import dev.store.bench.cluster.LocalCluster;
-import dev.store.bench.cluster.Programs;
 import dev.store.bench.compare.BlockOrder;
 import dev.store.bench.consul.Figure;
 import dev.store.bench.consul.Resolving;
@@ -60,7 +60,7 @@ final class ConsulCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Path program = consul == null ? Programs.onPath("consul").orElse(null) : consul;
+        Path program = consul == null ? Executables.onPath("consul").orElse(null) : consul;
         List<String> systems = program == null ? List.of(STORE) : List.of(STORE, CONSUL);
         if (program == null) {
             System.err.println("bench: consul is not on the PATH; measuring only Store");

@@ -1,7 +1,7 @@
 package dev.store.bench;
 
 import dev.store.api.text.HostPort;
-import dev.store.bench.cluster.CommandCluster;
+import dev.store.bench.cluster.CliCluster;
 import dev.store.bench.figures.Grid;
 import dev.store.bench.figures.Measurement;
 import dev.store.bench.load.Connections;
@@ -47,11 +47,11 @@ final class DnsCommand implements Callable<Integer> {
     public Integer call() {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("work", "per second", "p50 ms", "p99 ms", "server µs", "errors"));
-        try (CommandCluster cluster = CommandCluster.start(Checkout.find(), false);
+        try (CliCluster cluster = CliCluster.start(Checkout.find(), false);
                 Connections connections = new Connections(cluster.endpoints().subList(0, 1), 8, 2)) {
             HostPort node = HostPort.parse(cluster.endpoints().get(0), null);
             InetSocketAddress dns = new InetSocketAddress(node.host(), node.port() + DNS_PORT_OFFSET);
-            Driver driver = new Driver(new Servers(cluster.pids(), cluster.folder()), System.err);
+            Driver driver = new Driver(new Servers(cluster.pids(), cluster.directory()), System.err);
             // The first workload registers the service that all three resolve.
             for (Workload load : List.of(
                     Workloads.named(RESOLVE, connections, LoadSettings.standard(10_000, 256, 0), clients, driver),

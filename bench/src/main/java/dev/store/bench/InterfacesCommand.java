@@ -1,6 +1,6 @@
 package dev.store.bench;
 
-import dev.store.bench.cluster.CommandCluster;
+import dev.store.bench.cluster.CliCluster;
 import dev.store.bench.figures.Grid;
 import dev.store.bench.interfaces.Delay;
 import dev.store.bench.interfaces.Interfaces;
@@ -27,7 +27,7 @@ final class InterfacesCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (CommandCluster cluster = CommandCluster.start(Checkout.find(), false);
+        try (CliCluster cluster = CliCluster.start(Checkout.find(), false);
                 Interfaces interfaces = new Interfaces(
                         cluster.endpoints().get(0), cluster.endpoints().get(1))) {
             // The first pass is the warm-up.

@@ -145,7 +145,7 @@ final class RunCommand implements Callable<Integer> {
         if (endpoints.isEmpty()) {
             System.err.printf("bench: starting %d nodes%n", nodes);
             try (LocalCluster cluster = LocalCluster.start(Checkout.find(), nodes, jvmOptions)) {
-                measurements = run(cluster.endpoints(), new Servers(cluster.pids(), cluster.folder()), settings);
+                measurements = run(cluster.endpoints(), new Servers(cluster.pids(), cluster.directory()), settings);
                 cluster.checkAlive();
             }
         } else {

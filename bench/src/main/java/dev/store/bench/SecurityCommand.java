@@ -3,7 +3,7 @@ package dev.store.bench;
 import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.ChangeUserRequest;
 import dev.store.api.v1.LoginRequest;
-import dev.store.bench.cluster.CommandCluster;
+import dev.store.bench.cluster.CliCluster;
 import dev.store.bench.compare.BlockOrder;
 import dev.store.bench.figures.Grid;
 import dev.store.bench.figures.Measurement;
@@ -76,14 +76,14 @@ final class SecurityCommand implements Callable<Integer> {
 
     private final Map<String, List<Measurement>> found = new TreeMap<>();
 
-    private record Side(String name, Connections connections, CommandCluster cluster) {}
+    private record Side(String name, Connections connections, CliCluster cluster) {}
 
     @Override
     public Integer call() {
         Path home = Checkout.find();
-        try (CommandCluster open = CommandCluster.start(home, false);
-                CommandCluster secured = CommandCluster.start(home, true)) {
-            Proof credentials = new Proof(secured.authorities(), null, null, secured.token());
+        try (CliCluster open = CliCluster.start(home, false);
+                CliCluster secured = CliCluster.start(home, true)) {
+            Proof credentials = new Proof(secured.caCertificate(), null, null, secured.token());
             try (Connections plain = new Connections(open.endpoints(), 8, 2);
                     Connections encrypted = new Connections(secured.endpoints(), 8, 2, credentials)) {
                 Side without = new Side(OPEN, plain, open);
@@ -114,7 +114,7 @@ final class SecurityCommand implements Callable<Integer> {
     }
 
     private List<Measurement> run(String workload, Side side, int length) {
-        Driver driver = new Driver(new Servers(side.cluster.pids(), side.cluster.folder()), System.err);
+        Driver driver = new Driver(new Servers(side.cluster.pids(), side.cluster.directory()), System.err);
         LoadSettings settings = LoadSettings.standard(10_000, 256, 0);
         Plan plan = new Plan(clients, 0, Duration.ofSeconds(2), Duration.ofSeconds(length), Duration.ZERO);
         try (Workload load = Workloads.named(workload, side.connections, settings, clients, driver)) {
@@ -122,7 +122,7 @@ final class SecurityCommand implements Callable<Integer> {
         }
     }
 
-    private void measureDuringLogins(Connections connections, CommandCluster cluster) {
+    private void measureDuringLogins(Connections connections, CliCluster cluster) {
         connections
                 .ask(
                         0,

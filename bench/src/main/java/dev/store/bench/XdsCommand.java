@@ -1,6 +1,6 @@
 package dev.store.bench;
 
-import dev.store.bench.cluster.CommandCluster;
+import dev.store.bench.cluster.CliCluster;
 import dev.store.bench.load.Connections;
 import dev.store.bench.xds.ProxyFleet;
 import dev.store.bench.xds.Registrar;
@@ -37,7 +37,7 @@ final class XdsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        try (CommandCluster cluster = CommandCluster.start(Checkout.find(), false);
+        try (CliCluster cluster = CliCluster.start(Checkout.find(), false);
                 Connections writers = new Connections(cluster.endpoints(), 4, 1)) {
             Registrar registrar = new Registrar(writers, services);
             registrar.register(endpoints);

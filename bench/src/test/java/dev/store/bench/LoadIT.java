@@ -35,9 +35,9 @@ class LoadIT {
         Path directory;
         try (LocalCluster cluster = LocalCluster.start(Checkout.find(), 1, "");
                 Connections connections = new Connections(cluster.endpoints(), 2, 1)) {
-            directory = cluster.folder();
+            directory = cluster.directory();
             Driver driver = new Driver(
-                    new Servers(cluster.pids(), cluster.folder()),
+                    new Servers(cluster.pids(), cluster.directory()),
                     new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
             for (String name : Workloads.NAMES) {
                 Plan plan = name.equals("watch") ? OPEN : CLOSED;

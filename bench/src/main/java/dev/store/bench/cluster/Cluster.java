@@ -19,7 +19,7 @@ public abstract class Cluster implements AutoCloseable {
     private static final Duration START = Duration.ofSeconds(90);
     private static final long POLL_NANOS = 50_000_000;
 
-    private final Path folder;
+    private final Path directory;
     private final List<Integer> ports;
     private final int portsEach;
     private final List<String> endpoints;
@@ -30,7 +30,7 @@ public abstract class Cluster implements AutoCloseable {
     /** Creates the directory and picks {@code portsEach} free ports per node. The first is the client port. */
     Cluster(int size, int portsEach) {
         try {
-            folder = Files.createTempDirectory("store-bench-");
+            directory = Files.createTempDirectory("store-bench-");
         } catch (IOException e) {
             throw new UncheckedIOException("cannot create a temporary directory", e);
         }
@@ -53,8 +53,8 @@ public abstract class Cluster implements AutoCloseable {
     }
 
     /** Returns the directory that holds the files of all nodes. */
-    public final Path folder() {
-        return folder;
+    public final Path directory() {
+        return directory;
     }
 
     /** Throws if a node has exited. */
@@ -83,15 +83,15 @@ public abstract class Cluster implements AutoCloseable {
 
     /** Sends SIGTERM to all nodes and waits until they have exited. */
     public final void stop() {
-        nodes.forEach(NodeProcess::askToEnd);
-        nodes.forEach(NodeProcess::awaitEnd);
+        nodes.forEach(NodeProcess::terminate);
+        nodes.forEach(NodeProcess::awaitExit);
         nodes.clear();
     }
 
     /** Starts all nodes on their existing data, without waiting for them. */
     public final void launch() {
         for (int node = 0; node < endpoints.size(); node++) {
-            Path own = folder.resolve(name(node));
+            Path own = directory.resolve(name(node));
             try {
                 Files.createDirectories(own);
                 nodes.add(NodeProcess.start(name(node), own, command(node, own)));
@@ -174,12 +174,12 @@ public abstract class Cluster implements AutoCloseable {
         }
         destroyed = true;
         nodes.forEach(NodeProcess::close);
-        try (Stream<Path> paths = Files.walk(folder)) {
+        try (Stream<Path> paths = Files.walk(directory)) {
             for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
                 Files.deleteIfExists(path);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot delete " + folder, e);
+            throw new UncheckedIOException("cannot delete " + directory, e);
         }
     }
 }

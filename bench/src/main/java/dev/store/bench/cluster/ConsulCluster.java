@@ -63,12 +63,12 @@ public final class ConsulCluster extends Cluster {
 
     @Override
     Role role(int node) {
-        HttpRequest question = HttpRequest.newBuilder(
+        HttpRequest request = HttpRequest.newBuilder(
                         URI.create("http://" + endpoints().get(node) + "/v1/status/leader"))
                 .timeout(Duration.ofSeconds(2))
                 .build();
         try {
-            String leader = http.send(question, BodyHandlers.ofString()).body();
+            String leader = http.send(request, BodyHandlers.ofString()).body();
             if (!leader.matches("\"[0-9.]+:[0-9]+\"")) {
                 return Role.UNKNOWN;
             }

@@ -25,7 +25,7 @@ public final class EtcdCluster extends Cluster {
 
     /** Returns the path of the etcd binary, if it is on the {@code PATH}. */
     public static Optional<Path> find() {
-        return Programs.onPath("etcd");
+        return Executables.onPath("etcd");
     }
 
     /** Starts a cluster and waits until each node knows the leader. */
@@ -51,14 +51,14 @@ public final class EtcdCluster extends Cluster {
                         "--listen-peer-urls=" + peerUrl(node),
                         "--initial-advertise-peer-urls=" + peerUrl(node),
                         "--initial-cluster=" + members,
-                        "--initial-cluster-token=" + folder().getFileName(),
+                        "--initial-cluster-token=" + directory().getFileName(),
                         OPTIONS),
                 Map.of());
     }
 
     @Override
     Role role(int node) {
-        return GrpcRole.ask(endpoints().get(node), channel -> {
+        return GrpcRoleProbe.query(endpoints().get(node), channel -> {
             StatusResponse status = MaintenanceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(2, TimeUnit.SECONDS)
                     .status(StatusRequest.getDefaultInstance());

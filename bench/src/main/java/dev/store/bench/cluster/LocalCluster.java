@@ -86,7 +86,7 @@ public final class LocalCluster extends Cluster {
 
     @Override
     Role role(int node) {
-        return GrpcRole.ask(endpoints().get(node), channel -> {
+        return GrpcRoleProbe.query(endpoints().get(node), channel -> {
             StatusResponse status = MaintenanceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(2, TimeUnit.SECONDS)
                     .status(StatusRequest.getDefaultInstance());

@@ -6,12 +6,12 @@ import java.util.Map;
 /**
  * The command that starts a node.
  *
- * @param words the program and its arguments
+ * @param arguments the program and its arguments
  * @param environment variables to add to the environment of this process
  */
-record NodeCommand(List<String> words, Map<String, String> environment) {
+record NodeCommand(List<String> arguments, Map<String, String> environment) {
     NodeCommand {
-        words = List.copyOf(words);
+        arguments = List.copyOf(arguments);
         environment = Map.copyOf(environment);
     }
 }

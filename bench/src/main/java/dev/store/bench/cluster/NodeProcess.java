@@ -19,31 +19,31 @@ final class NodeProcess implements AutoCloseable {
     private static final Path SETPRIV = Path.of("/usr/bin/setpriv");
 
     private final String name;
-    private final Path folder;
+    private final Path directory;
     private final Process process;
 
-    private NodeProcess(String name, Path folder, Process process) {
+    private NodeProcess(String name, Path directory, Process process) {
         this.name = name;
-        this.folder = folder;
+        this.directory = directory;
         this.process = process;
     }
 
     /** Starts a node in its own directory. */
-    static NodeProcess start(String name, Path folder, NodeCommand command) throws IOException {
+    static NodeProcess start(String name, Path directory, NodeCommand command) throws IOException {
         List<String> words = new ArrayList<>();
         if (Files.isExecutable(SETPRIV)) {
             words.addAll(List.of(SETPRIV.toString(), "--pdeathsig", "KILL", "--"));
         }
-        words.addAll(command.words());
+        words.addAll(command.arguments());
         ProcessBuilder builder = new ProcessBuilder(words)
-                .directory(folder.toFile())
+                .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectInput(ProcessBuilder.Redirect.from(new java.io.File("/dev/null")))
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log(folder).toFile()));
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log(directory).toFile()));
         // Do not inherit settings that the shell has for another etcd.
         builder.environment().keySet().removeIf(variable -> variable.startsWith("ETCD_"));
         builder.environment().putAll(command.environment());
-        return new NodeProcess(name, folder, builder.start());
+        return new NodeProcess(name, directory, builder.start());
     }
 
     /**
@@ -58,12 +58,12 @@ final class NodeProcess implements AutoCloseable {
     }
 
     /** Sends SIGTERM. */
-    void askToEnd() {
+    void terminate() {
         process.destroy();
     }
 
     /** Waits for the process to exit, and kills it after 30 seconds. */
-    void awaitEnd() {
+    void awaitExit() {
         try {
             if (!process.waitFor(30, TimeUnit.SECONDS)) {
                 close();
@@ -85,7 +85,7 @@ final class NodeProcess implements AutoCloseable {
     /** Returns the last lines of the process's output. */
     String logTail() {
         try {
-            List<String> lines = Files.readAllLines(log(folder), StandardCharsets.UTF_8);
+            List<String> lines = Files.readAllLines(log(directory), StandardCharsets.UTF_8);
             return String.join("\n", lines.subList(Math.max(0, lines.size() - 15), lines.size()));
         } catch (IOException e) {
             return "(no log: " + e + ")";
@@ -102,7 +102,7 @@ final class NodeProcess implements AutoCloseable {
         }
     }
 
-    private static Path log(Path folder) {
-        return folder.resolve("node.log");
+    private static Path log(Path directory) {
+        return directory.resolve("node.log");
     }
 }

@@ -17,7 +17,7 @@ public final class ZookeeperCluster extends Cluster {
     /** The options that differ from the defaults, apart from names, addresses and mandatory settings. */
     public static final String OPTIONS = "-Xmx1g, maxClientCnxns=0, no admin server";
 
-    private static final int ANSWER_MILLIS = 2_000;
+    private static final int TIMEOUT_MILLIS = 2_000;
 
     private ZookeeperCluster(int size) {
         super(size, 3);
@@ -62,14 +62,14 @@ public final class ZookeeperCluster extends Cluster {
     @Override
     Role role(int node) {
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port(node, 0)), ANSWER_MILLIS);
-            socket.setSoTimeout(ANSWER_MILLIS);
+            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port(node, 0)), TIMEOUT_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
-            String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            if (answer.contains("Mode: leader")) {
+            String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            if (response.contains("Mode: leader")) {
                 return Role.LEADER;
             }
-            return answer.contains("Mode: follower") ? Role.FOLLOWER : Role.UNKNOWN;
+            return response.contains("Mode: follower") ? Role.FOLLOWER : Role.UNKNOWN;
         } catch (IOException e) {
             return Role.UNKNOWN;
         }

@@ -144,7 +144,7 @@ final class EventStage {
     private Optional<Double> memoryWatched(Peer peer, Cluster cluster, int watchers) {
         Job job = new Job(Work.PUT_IDLE_WATCHES, watchers, Peer.NODES);
         LoadSettings settings = setup.sizes().settings(setup.sizes().keySpace(), watchers);
-        Driver driver = new Driver(new Servers(cluster.pids(), cluster.folder()), progress);
+        Driver driver = new Driver(new Servers(cluster.pids(), cluster.directory()), progress);
         try (Session session = peer.open(cluster, Peer.NODES)) {
             Optional<Workload> watched = session.workload(job, settings, driver);
             if (watched.isEmpty()) {
@@ -172,7 +172,7 @@ final class EventStage {
 
     /** Runs puts for a while, so that the event hits JVMs whose hot paths are compiled, as in production. */
     private void warm(Session session, Cluster cluster) {
-        Driver driver = new Driver(new Servers(cluster.pids(), cluster.folder()), progress);
+        Driver driver = new Driver(new Servers(cluster.pids(), cluster.directory()), progress);
         LoadSettings settings = setup.sizes().settings(setup.sizes().keySpace(), 0);
         try (Workload workload = session.workload(WARMING, settings, driver)
                 .orElseThrow(() -> new IllegalStateException("this system has no put workload"))) {

@@ -129,7 +129,7 @@ final class LoadStage {
                 ? LoadSettings.idle(keySpace, setup.sizes().valueBytes(), job.watchers())
                 : setup.sizes().settings(keySpace, job.watchers());
         try (Session session = peer.open(cluster, job.connections())) {
-            Driver driver = new Driver(new Servers(cluster.pids(), cluster.folder()), progress);
+            Driver driver = new Driver(new Servers(cluster.pids(), cluster.directory()), progress);
             Optional<Workload> found = session.workload(job, settings, driver);
             if (found.isEmpty()) {
                 return false;

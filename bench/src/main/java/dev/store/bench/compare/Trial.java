@@ -37,7 +37,7 @@ final class Trial implements AutoCloseable {
         long start = System.nanoTime();
         this.cluster = peer.start(options.home());
         results.put("start of three nodes until all know the leader, s", (System.nanoTime() - start) / 1e9);
-        this.servers = new Servers(cluster.pids(), cluster.folder());
+        this.servers = new Servers(cluster.pids(), cluster.directory());
     }
 
     Duration warmUp() {

@@ -42,7 +42,7 @@ public final class Resolving {
     }
 
     private void measure(Workload load, Plan plan, List<Figure> figures) {
-        Driver driver = new Driver(new Servers(cluster.pids(), cluster.folder()), progress);
+        Driver driver = new Driver(new Servers(cluster.pids(), cluster.directory()), progress);
         Measurement found = driver.run(load, plan).get(0);
         figures.add(new Figure(load.name() + ", per second", found.perSecond()));
         figures.add(new Figure(load.name() + ", p99 ms", found.latency().p99() / 1e3));

@@ -120,7 +120,7 @@ public final class Report {
     }
 
     private void load(LocalCluster cluster, Crowd crowd, List<String> workloads, LoadSettings settings) {
-        Driver driver = new Driver(new Servers(cluster.pids(), cluster.folder()), progress);
+        Driver driver = new Driver(new Servers(cluster.pids(), cluster.directory()), progress);
         try (Connections open = new Connections(cluster.endpoints(), crowd.connections(), THREADS)) {
             for (String name : workloads) {
                 boolean cold = fresh && settings.load() == 0 && warmUp.compareTo(COLD) >= 0;

@@ -7,17 +7,17 @@ import io.grpc.netty.NettyChannelBuilder;
 import java.util.function.Function;
 
 /** Asks a node for its role over gRPC. */
-final class GrpcRole {
-    private GrpcRole() {}
+final class GrpcRoleProbe {
+    private GrpcRoleProbe() {}
 
     /** Queries a node over a new connection. Returns {@code UNKNOWN} if the call fails. */
-    static Role ask(String endpoint, Function<ManagedChannel, Role> question) {
+    static Role query(String endpoint, Function<ManagedChannel, Role> statusCall) {
         ManagedChannel channel = NettyChannelBuilder.forTarget(endpoint)
                 .directExecutor()
                 .usePlaintext()
                 .build();
         try {
-            return question.apply(channel);
+            return statusCall.apply(channel);
         } catch (StatusRuntimeException e) {
             return Role.UNKNOWN;
         } finally {

@@ -16,37 +16,37 @@ import java.util.regex.Pattern;
  * A cluster started by {@code store cluster start}, with or without {@code --secure}. Its temporary directory is
  * deleted when it is closed.
  */
-public final class CommandCluster implements AutoCloseable {
+public final class CliCluster implements AutoCloseable {
     private static final Pattern PID = Pattern.compile("\"pid\": ?(\\d+)");
     private static final Pattern ENDPOINT = Pattern.compile("\"endpoint\": ?\"([^\"]+)\"");
     private static final int PORTS_EACH = 10;
     private static final int NODES = 3;
 
     private final Path home;
-    private final Path folder;
+    private final Path directory;
     private final List<String> endpoints;
     private final List<Long> pids;
     /** The nodes outlive the process that started them, so this shutdown hook stops them on ^C. */
-    private final Thread interrupted = new Thread(this::destroy, "bench-interrupted");
+    private final Thread shutdownHook = new Thread(this::destroy, "bench-interrupted");
 
-    private CommandCluster(Path home, Path folder, String told) {
+    private CliCluster(Path home, Path directory, String output) {
         this.home = home;
-        this.folder = folder;
-        this.endpoints = found(ENDPOINT, told);
-        this.pids = found(PID, told).stream().map(Long::valueOf).toList();
-        Runtime.getRuntime().addShutdownHook(interrupted);
+        this.directory = directory;
+        this.endpoints = findAll(ENDPOINT, output);
+        this.pids = findAll(PID, output).stream().map(Long::valueOf).toList();
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
     /** Starts three nodes and waits until they have a leader. */
-    public static CommandCluster start(Path home, boolean secure) {
+    public static CliCluster start(Path home, boolean secure) {
         try {
-            Path folder = Files.createTempDirectory("store-bench-");
+            Path directory = Files.createTempDirectory("store-bench-");
             int base = 12_000 + PORTS_EACH * NODES * ThreadLocalRandom.current().nextInt(600);
             List<String> start = new ArrayList<>(List.of(
                     "cluster",
                     "start",
                     "--dir",
-                    folder.toString(),
+                    directory.toString(),
                     "--base-port",
                     Integer.toString(base),
                     "-o",
@@ -54,7 +54,7 @@ public final class CommandCluster implements AutoCloseable {
             if (secure) {
                 start.add("--secure");
             }
-            return new CommandCluster(home, folder, run(home, folder, start));
+            return new CliCluster(home, directory, run(home, directory, start));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot start a cluster", e);
         }
@@ -71,59 +71,59 @@ public final class CommandCluster implements AutoCloseable {
     }
 
     /** Returns the directory that holds the data of all nodes. */
-    public Path folder() {
-        return folder;
+    public Path directory() {
+        return directory;
     }
 
     /** Returns the CA certificate of a secured cluster. */
-    public File authorities() {
-        return folder.resolve("certificates/ca.pem").toFile();
+    public File caCertificate() {
+        return directory.resolve("certificates/ca.pem").toFile();
     }
 
     /** Returns the administrator token of a secured cluster. */
     public String token() {
         try {
-            return Files.readString(folder.resolve("administrator.token")).strip();
+            return Files.readString(directory.resolve("administrator.token")).strip();
         } catch (IOException e) {
-            throw new UncheckedIOException("no token in " + folder, e);
+            throw new UncheckedIOException("no token in " + directory, e);
         }
     }
 
     @Override
     public void close() {
-        Runtime.getRuntime().removeShutdownHook(interrupted);
+        Runtime.getRuntime().removeShutdownHook(shutdownHook);
         destroy();
     }
 
     private void destroy() {
         try {
-            run(home, folder, List.of("cluster", "destroy", "--dir", folder.toString(), "--yes"));
-            Files.deleteIfExists(contexts(folder));
+            run(home, directory, List.of("cluster", "destroy", "--dir", directory.toString(), "--yes"));
+            Files.deleteIfExists(contexts(directory));
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot destroy the cluster in " + folder, e);
+            throw new UncheckedIOException("cannot destroy the cluster in " + directory, e);
         }
     }
 
-    private static List<String> found(Pattern pattern, String told) {
-        return pattern.matcher(told)
+    private static List<String> findAll(Pattern pattern, String output) {
+        return pattern.matcher(output)
                 .results()
                 .map((MatchResult each) -> each.group(1))
                 .toList();
     }
 
-    private static Path contexts(Path folder) {
-        return folder.resolveSibling(folder.getFileName() + "-contexts.yaml");
+    private static Path contexts(Path directory) {
+        return directory.resolveSibling(directory.getFileName() + "-contexts.yaml");
     }
 
-    private static String run(Path home, Path folder, List<String> arguments) throws IOException {
+    private static String run(Path home, Path directory, List<String> arguments) throws IOException {
         List<String> command =
                 new ArrayList<>(List.of(home.resolve(LocalCluster.LAUNCHER).toString()));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
         // Do not modify the user's own contexts file.
-        builder.environment().put("STORE_CONFIG", contexts(folder).toString());
+        builder.environment().put("STORE_CONFIG", contexts(directory).toString());
         Process process = builder.start();
-        String told = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         try {
             if (process.waitFor() != 0) {
                 throw new ClusterException(String.join(" ", command) + " exited with " + process.exitValue());
@@ -132,6 +132,6 @@ public final class CommandCluster implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new ClusterException("interrupted: " + String.join(" ", command));
         }
-        return told;
+        return output;
     }
 }
