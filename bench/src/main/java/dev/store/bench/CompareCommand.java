@@ -1,8 +1,8 @@
 package dev.store.bench;
 
 import dev.store.bench.compare.Comparison;
-import dev.store.bench.compare.Peer;
-import dev.store.bench.compare.Setup;
+import dev.store.bench.compare.ComparisonConfig;
+import dev.store.bench.compare.SystemUnderTest;
 import dev.store.bench.work.Job;
 import dev.store.bench.work.Stage;
 import dev.store.bench.work.Work;
@@ -117,14 +117,14 @@ final class CompareCommand implements Callable<Integer> {
             warmUp = Math.min(warmUp, 2);
             freshWarmUp = Math.min(freshWarmUp, 10);
         }
-        Setup setup = new Setup(
+        ComparisonConfig setup = new ComparisonConfig(
                 Checkout.find(),
-                systems.stream().map(Peer::of).toList(),
+                systems.stream().map(SystemUnderTest::of).toList(),
                 jobs(),
                 blocks,
-                new Setup.Times(
+                new ComparisonConfig.Times(
                         Duration.ofSeconds(freshWarmUp), Duration.ofSeconds(warmUp), Duration.ofSeconds(seconds)),
-                new Setup.Sizes(keySpace, valueBytes));
+                new ComparisonConfig.Sizes(keySpace, valueBytes));
         System.err.printf(
                 "bench: this takes about %d minutes%n", 1 + setup.estimate().toMinutes());
         Comparison comparison = new Comparison(setup, System.err);

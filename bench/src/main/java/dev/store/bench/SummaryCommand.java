@@ -1,8 +1,8 @@
 package dev.store.bench;
 
-import dev.store.bench.compare.Peer;
 import dev.store.bench.compare.Scenario;
 import dev.store.bench.compare.Summary;
+import dev.store.bench.compare.SystemUnderTest;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -51,7 +51,7 @@ final class SummaryCommand implements Callable<Integer> {
     public Integer call() {
         Summary.Options options = new Summary.Options(
                 Checkout.find(),
-                systems.stream().map(Peer::of).toList(),
+                systems.stream().map(SystemUnderTest::of).toList(),
                 scenarios.stream().map(Scenario::of).toList(),
                 blocks,
                 Duration.ofSeconds(warmUp),

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.store.bench.cluster.EtcdCluster;
 import dev.store.bench.compare.Comparison;
-import dev.store.bench.compare.Peer;
-import dev.store.bench.compare.Setup;
+import dev.store.bench.compare.ComparisonConfig;
+import dev.store.bench.compare.SystemUnderTest;
 import dev.store.bench.work.Job;
 import dev.store.bench.work.Work;
 import java.io.ByteArrayOutputStream;
@@ -43,13 +43,13 @@ class CompareIT {
     void sameClientCodeRunsAllWorkloadsOnEtcdAndStore() {
         assertTrue(EtcdCluster.find().isPresent(), "etcd is not installed; on Debian, install the package etcd-server");
         ByteArrayOutputStream progress = new ByteArrayOutputStream();
-        Setup setup = new Setup(
+        ComparisonConfig setup = new ComparisonConfig(
                 Checkout.find(),
-                List.of(Peer.ETCD, Peer.STORE_ETCD),
+                List.of(SystemUnderTest.ETCD, SystemUnderTest.STORE_ETCD),
                 JOBS,
                 1,
-                new Setup.Times(SECOND, Duration.ZERO, SECOND),
-                new Setup.Sizes(1_000, 256));
+                new ComparisonConfig.Times(SECOND, Duration.ZERO, SECOND),
+                new ComparisonConfig.Sizes(1_000, 256));
         Comparison comparison = new Comparison(setup, new PrintStream(progress, true, StandardCharsets.UTF_8));
 
         comparison.run(() -> {});

@@ -37,7 +37,7 @@ final class ComparePage {
         html.append("<title>Store compared with other systems</title><style>")
                 .append(STYLE)
                 .append("</style></head><body>\n");
-        html.append("<h1>Store compared with other systems</h1>\n").append(whatRan());
+        html.append("<h1>Store compared with other systems</h1>\n").append(describeSetup());
         for (Results.Failure failure : results.failures()) {
             html.append("<p class='error'>")
                     .append(Html.escape("block " + failure.block() + ", "
@@ -63,8 +63,8 @@ final class ComparePage {
         return html.append("</body></html>\n").toString();
     }
 
-    private String whatRan() {
-        Setup setup = results.setup();
+    private String describeSetup() {
+        ComparisonConfig setup = results.setup();
         StringBuilder html = new StringBuilder("<p class='key'>");
         setup.peers().forEach(peer -> html.append("<span class='")
                 .append(peer.label())
@@ -99,15 +99,15 @@ final class ComparePage {
                 results.lines().stream().filter(line -> line.phase() == phase).toList();
         section(
                 html,
-                title + (metric.moreIsBetter() ? " (higher is better)" : " (lower is better)"),
-                new Bars(results).svg(lines, metric));
+                title + (metric.higherIsBetter() ? " (higher is better)" : " (lower is better)"),
+                new BarChart(results).svg(lines, metric));
     }
 
     private void curves(StringBuilder html) {
         StringBuilder drawings = new StringBuilder();
-        for (Work work : Curve.worksOf(results)) {
+        for (Work work : ScalingCurve.workloadsOf(results)) {
             for (Metric metric : List.of(Metric.PER_SECOND, Metric.SERVER_CPU, Metric.P50, Metric.P99)) {
-                drawings.append(new Curve(results, work, metric).svg());
+                drawings.append(new ScalingCurve(results, work, metric).svg());
             }
         }
         section(html, "Scaling curves", drawings.toString());

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /** Renders the results of a comparison as Markdown tables that are also readable in a terminal. */
 final class CompareTable {
-    private static final List<Metric> OF_LOADS = List.of(
+    private static final List<Metric> WORKLOAD_METRICS = List.of(
             Metric.PER_SECOND,
             Metric.SERVER_CPU,
             Metric.CLIENT_CPU,
@@ -57,7 +57,7 @@ final class CompareTable {
     List<List<String>> loads() {
         List<List<String>> rows = new ArrayList<>();
         List<String> head = new ArrayList<>(List.of("workload", "load", "system"));
-        for (Metric metric : OF_LOADS) {
+        for (Metric metric : WORKLOAD_METRICS) {
             head.add(metric.title());
             if (COMPARED.contains(metric)) {
                 head.add("vs. " + results.setup().base().label());
@@ -66,8 +66,8 @@ final class CompareTable {
         rows.add(head);
         for (Results.Line line : results.lines()) {
             if (line.phase() != Phase.ONCE) {
-                for (Peer peer : results.setup().peers()) {
-                    row(line, peer, OF_LOADS).ifPresent(rows::add);
+                for (SystemUnderTest peer : results.setup().peers()) {
+                    row(line, peer, WORKLOAD_METRICS).ifPresent(rows::add);
                 }
             }
         }
@@ -87,7 +87,7 @@ final class CompareTable {
                 "vs. " + results.setup().base().label()));
         for (Results.Line line : results.lines()) {
             if (line.phase() == Phase.ONCE) {
-                for (Peer peer : results.setup().peers()) {
+                for (SystemUnderTest peer : results.setup().peers()) {
                     for (Metric metric : List.of(Metric.MILLIS, Metric.RESIDENT)) {
                         event(line, peer, metric).ifPresent(rows::add);
                     }
@@ -97,8 +97,8 @@ final class CompareTable {
         return rows;
     }
 
-    private Optional<List<String>> row(Results.Line line, Peer peer, List<Metric> metrics) {
-        if (results.isWithout(peer, line.job())) {
+    private Optional<List<String>> row(Results.Line line, SystemUnderTest peer, List<Metric> metrics) {
+        if (results.isUnsupported(peer, line.job())) {
             List<String> row =
                     new ArrayList<>(List.of(line.job().label(), line.phase().title(), peer.label(), "no equivalent"));
             int width = 3 + metrics.size() + COMPARED.size();
@@ -107,14 +107,14 @@ final class CompareTable {
             }
             return Optional.of(row);
         }
-        if (results.figure(line, peer, Metric.PER_SECOND).isEmpty()) {
+        if (results.spread(line, peer, Metric.PER_SECOND).isEmpty()) {
             return Optional.empty();
         }
         List<String> row =
                 new ArrayList<>(List.of(line.job().label(), line.phase().title(), peer.label()));
         for (Metric metric : metrics) {
-            row.add(results.figure(line, peer, metric)
-                    .map(figure -> Spread.shorten(figure.median()))
+            row.add(results.spread(line, peer, metric)
+                    .map(spread -> MedianRange.shorten(spread.median()))
                     .orElse(""));
             if (COMPARED.contains(metric)) {
                 row.add(factor(line, peer, metric));
@@ -123,21 +123,21 @@ final class CompareTable {
         return Optional.of(row);
     }
 
-    private Optional<List<String>> event(Results.Line line, Peer peer, Metric metric) {
-        return results.figure(line, peer, metric)
-                .map(figure -> List.of(
+    private Optional<List<String>> event(Results.Line line, SystemUnderTest peer, Metric metric) {
+        return results.spread(line, peer, metric)
+                .map(spread -> List.of(
                         line.job().label(),
                         peer.label(),
-                        Spread.shorten(figure.median()),
-                        Spread.shorten(figure.min()),
-                        Spread.shorten(figure.max()),
+                        MedianRange.shorten(spread.median()),
+                        MedianRange.shorten(spread.min()),
+                        MedianRange.shorten(spread.max()),
                         metric.title(),
                         factor(line, peer, metric)));
     }
 
-    private String factor(Results.Line line, Peer peer, Metric metric) {
+    private String factor(Results.Line line, SystemUnderTest peer, Metric metric) {
         return peer == results.setup().base()
                 ? ""
-                : results.ratio(line, peer, metric).map(Spread::asFactor).orElse("");
+                : results.ratio(line, peer, metric).map(MedianRange::asFactor).orElse("");
     }
 }

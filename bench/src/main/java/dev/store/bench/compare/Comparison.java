@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Runs a comparison: measures each system of a {@link Setup}, one cluster at a time. */
+/** Runs a comparison: measures each system of a {@link ComparisonConfig}, one cluster at a time. */
 public final class Comparison {
-    private final Setup setup;
+    private final ComparisonConfig setup;
     private final PrintStream progress;
     private final Results results;
     private final Map<String, Object> machine = new LinkedHashMap<>();
 
     /** Creates a comparison that reports its progress to a stream. */
-    public Comparison(Setup setup, PrintStream progress) {
+    public Comparison(ComparisonConfig setup, PrintStream progress) {
         this.setup = setup;
         this.progress = progress;
         this.results = new Results(setup);
@@ -42,21 +42,21 @@ public final class Comparison {
 
     private void measure(Stage stage, int block) {
         List<Job> jobs = setup.jobs(stage);
-        List<Peer> order = BlockOrder.of(setup.peers(), block);
-        Quiet quiet = new Quiet(progress);
+        List<SystemUnderTest> order = BlockOrder.of(setup.peers(), block);
+        IdleWaiter quiet = new IdleWaiter(progress);
         if (stage == Stage.EVENT) {
             EventStage events = new EventStage(setup, results, progress, block);
             for (Job job : jobs) {
-                for (Peer peer : order) {
+                for (SystemUnderTest peer : order) {
                     quiet.await();
                     events.measure(peer, job);
                 }
             }
             return;
         }
-        for (List<Job> shared : setup.sharing(stage)) {
+        for (List<Job> shared : setup.jobsByCluster(stage)) {
             LoadStage loads = new LoadStage(setup, results, progress, stage, shared, block);
-            for (Peer peer : order) {
+            for (SystemUnderTest peer : order) {
                 quiet.await();
                 try {
                     loads.measure(peer);

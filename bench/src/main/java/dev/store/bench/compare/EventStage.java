@@ -23,20 +23,20 @@ import java.util.stream.IntStream;
 
 /** Measures one-time events such as failover and start-up, each on a fresh cluster. */
 final class EventStage {
-    private static final Duration LONGEST = Duration.ofMinutes(2);
+    private static final Duration MAX_DURATION = Duration.ofMinutes(2);
     private static final Duration SETTLE = Duration.ofSeconds(5);
     /** The timeout of each attempt of a polling client. */
-    private static final Duration IMPATIENT = Duration.ofMillis(200);
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
 
     private static final long PAUSE_NANOS = 2_000_000;
-    private static final Job WARMING = new Job(Work.PUT, 16, Peer.NODES);
+    private static final Job WARMING = new Job(Work.PUT, 16, SystemUnderTest.NODES);
 
-    private final Setup setup;
+    private final ComparisonConfig setup;
     private final Results results;
     private final PrintStream progress;
     private final int block;
 
-    EventStage(Setup setup, Results results, PrintStream progress, int block) {
+    EventStage(ComparisonConfig setup, Results results, PrintStream progress, int block) {
         this.setup = setup;
         this.results = results;
         this.progress = progress;
@@ -44,27 +44,27 @@ final class EventStage {
     }
 
     /** Measures one system, and records a failure instead of throwing it. */
-    void measure(Peer peer, Job job) {
+    void measure(SystemUnderTest peer, Job job) {
         progress.printf("bench: block %d, %s: %s%n", block, peer.label(), job.label());
         try (Cluster cluster = peer.start(setup.home())) {
             Optional<Double> value =
                     switch (job.work()) {
                         case EXPIRY -> expiry(peer, cluster, job.count());
-                        case RECOVERY_POLLING -> Optional.of(recovery(peer, cluster, IMPATIENT));
-                        case RECOVERY_BLOCKING -> Optional.of(recovery(peer, cluster, LONGEST));
+                        case RECOVERY_POLLING -> Optional.of(recovery(peer, cluster, POLL_TIMEOUT));
+                        case RECOVERY_BLOCKING -> Optional.of(recovery(peer, cluster, MAX_DURATION));
                         case STARTUP -> Optional.of(startUp(peer, cluster, job.count()));
                         case MEMORY -> Optional.of(memory(peer, cluster, job.count()));
                         case MEMORY_WATCHED -> memoryWatched(peer, cluster, job.count());
                         default -> throw new IllegalArgumentException(job.label() + " is not a one-time event");
                     };
             if (value.isEmpty()) {
-                results.hasNone(peer, job);
+                results.markUnsupported(peer, job);
                 progress.printf("bench: %s: %s: this system has no equivalent workload%n", peer.label(), job.label());
                 return;
             }
             boolean memory = job.work() == Work.MEMORY || job.work() == Work.MEMORY_WATCHED;
             Metric metric = memory ? Metric.RESIDENT : Metric.MILLIS;
-            progress.printf("bench: %s: %s %s%n", job.label(), Spread.shorten(value.get()), metric.title());
+            progress.printf("bench: %s: %s %s%n", job.label(), MedianRange.shorten(value.get()), metric.title());
             results.add(new Sample(block, peer, job, Phase.ONCE, Map.of(metric, value.get())));
         } catch (RuntimeException e) {
             results.failed(block, peer, job.label(), String.valueOf(e.getMessage()));
@@ -72,16 +72,16 @@ final class EventStage {
         }
     }
 
-    private Optional<Double> expiry(Peer peer, Cluster cluster, int leases) {
-        try (Session session = peer.open(cluster, Peer.NODES)) {
-            Optional<Session.Lapse> lapse = session.lapse();
-            if (lapse.isEmpty()) {
+    private Optional<Double> expiry(SystemUnderTest peer, Cluster cluster, int leases) {
+        try (Session session = peer.open(cluster, SystemUnderTest.NODES)) {
+            Optional<Session.Lapse> massExpiry = session.lapse();
+            if (massExpiry.isEmpty()) {
                 return Optional.empty();
             }
             warm(session, cluster);
-            long dueNanos = lapse.get().prepare(leases);
+            long dueNanos = massExpiry.get().prepare(leases);
             LockSupport.parkNanos(dueNanos - System.nanoTime() - TimeUnit.SECONDS.toNanos(1));
-            while (lapse.get().left() > 0) {
+            while (massExpiry.get().left() > 0) {
                 checkTime(dueNanos, "leases have not expired");
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
@@ -90,21 +90,21 @@ final class EventStage {
     }
 
     /** Returns the time from killing the leader until a surviving node acknowledges a put. */
-    private double recovery(Peer peer, Cluster cluster, Duration patience) {
-        try (Session session = peer.open(cluster, Peer.NODES)) {
+    private double recovery(SystemUnderTest peer, Cluster cluster, Duration timeout) {
+        try (Session session = peer.open(cluster, SystemUnderTest.NODES)) {
             warm(session, cluster);
             int leader = cluster.leader();
-            List<Integer> left = IntStream.range(0, Peer.NODES)
+            List<Integer> left = IntStream.range(0, SystemUnderTest.NODES)
                     .filter(node -> node != leader)
                     .boxed()
                     .toList();
             // Open both connections first, as a running client would have.
-            left.forEach(node -> session.put(node, LONGEST).join());
+            left.forEach(node -> session.put(node, MAX_DURATION).join());
             long start = System.nanoTime();
             cluster.kill(leader);
             for (int attempt = 0; ; attempt++) {
                 try {
-                    session.put(left.get(attempt % left.size()), patience).join();
+                    session.put(left.get(attempt % left.size()), timeout).join();
                     return millisSince(start);
                 } catch (CompletionException e) {
                     checkTime(start, "no put was acknowledged");
@@ -114,17 +114,17 @@ final class EventStage {
         }
     }
 
-    private double startUp(Peer peer, Cluster cluster, int keys) {
+    private double startUp(SystemUnderTest peer, Cluster cluster, int keys) {
         fill(peer, cluster, keys);
         cluster.stop();
         long start = System.nanoTime();
         cluster.launch();
-        Ports ports = new Ports(cluster.endpoints());
+        PortProbe ports = new PortProbe(cluster.endpoints());
         while (true) {
             Optional<Integer> open = ports.anyOpen();
             if (open.isPresent()) {
                 // Use a new session each time, because a refused connection would back off before it retries.
-                try (Session session = peer.open(cluster, Peer.NODES)) {
+                try (Session session = peer.open(cluster, SystemUnderTest.NODES)) {
                     session.read(open.get(), Duration.ofSeconds(1)).join();
                     return millisSince(start);
                 } catch (CompletionException e) {
@@ -136,16 +136,16 @@ final class EventStage {
         }
     }
 
-    private double memory(Peer peer, Cluster cluster, int keys) {
+    private double memory(SystemUnderTest peer, Cluster cluster, int keys) {
         fill(peer, cluster, keys);
         return settled(cluster);
     }
 
-    private Optional<Double> memoryWatched(Peer peer, Cluster cluster, int watchers) {
-        Job job = new Job(Work.PUT_IDLE_WATCHES, watchers, Peer.NODES);
+    private Optional<Double> memoryWatched(SystemUnderTest peer, Cluster cluster, int watchers) {
+        Job job = new Job(Work.PUT_IDLE_WATCHES, watchers, SystemUnderTest.NODES);
         LoadSettings settings = setup.sizes().settings(setup.sizes().keySpace(), watchers);
         Driver driver = new Driver(new Servers(cluster.pids(), cluster.directory()), progress);
-        try (Session session = peer.open(cluster, Peer.NODES)) {
+        try (Session session = peer.open(cluster, SystemUnderTest.NODES)) {
             Optional<Workload> watched = session.workload(job, settings, driver);
             if (watched.isEmpty()) {
                 return Optional.empty();
@@ -158,13 +158,13 @@ final class EventStage {
     }
 
     private static double settled(Cluster cluster) {
-        Quiet.pause(SETTLE);
+        IdleWaiter.pause(SETTLE);
         return ProcessFigures.of(cluster.pids()).residentBytes() / (double) (1 << 20);
     }
 
-    private void fill(Peer peer, Cluster cluster, int keys) {
+    private void fill(SystemUnderTest peer, Cluster cluster, int keys) {
         if (keys > 0) {
-            try (Session session = peer.open(cluster, Peer.NODES)) {
+            try (Session session = peer.open(cluster, SystemUnderTest.NODES)) {
                 session.preload(setup.sizes().settings(keys, 0));
             }
         }
@@ -187,8 +187,8 @@ final class EventStage {
     }
 
     private static void checkTime(long startNanos, String what) {
-        if (System.nanoTime() - startNanos > LONGEST.toNanos()) {
-            throw new ClusterException(what + " after " + LONGEST.toSeconds() + " s");
+        if (System.nanoTime() - startNanos > MAX_DURATION.toNanos()) {
+            throw new ClusterException(what + " after " + MAX_DURATION.toSeconds() + " s");
         }
     }
 }

@@ -29,7 +29,7 @@ final class LoadStage {
 
     private static final int PRELOADING_CONNECTIONS = 6;
 
-    private final Setup setup;
+    private final ComparisonConfig setup;
     private final Results results;
     private final PrintStream progress;
     private final Stage stage;
@@ -38,7 +38,7 @@ final class LoadStage {
     private final int block;
 
     /** Creates a runner for those jobs of a stage that share a cluster. */
-    LoadStage(Setup setup, Results results, PrintStream progress, Stage stage, List<Job> jobs, int block) {
+    LoadStage(ComparisonConfig setup, Results results, PrintStream progress, Stage stage, List<Job> jobs, int block) {
         this.setup = setup;
         this.results = results;
         this.progress = progress;
@@ -50,7 +50,7 @@ final class LoadStage {
     }
 
     /** Measures one system. A failed job is recorded, and the others still run while the nodes are alive. */
-    void measure(Peer peer) {
+    void measure(SystemUnderTest peer) {
         try (Cluster cluster = peer.start(setup.home())) {
             if (stage != Stage.WRITES) {
                 preload(peer, cluster);
@@ -72,7 +72,7 @@ final class LoadStage {
      * Loads the keys, then restarts the cluster: on each read, etcd 3.4.23 copies a buffer whose size depends on the
      * preceding writes.
      */
-    private void preload(Peer peer, Cluster cluster) {
+    private void preload(SystemUnderTest peer, Cluster cluster) {
         try (Session session = peer.open(cluster, PRELOADING_CONNECTIONS)) {
             session.preload(setup.sizes().settings(keySpace, 0));
         }
@@ -82,7 +82,7 @@ final class LoadStage {
     }
 
     /** Runs one job, and returns whether the system supports it. */
-    private boolean measure(Peer peer, Cluster cluster, Job job, boolean fresh) {
+    private boolean measure(SystemUnderTest peer, Cluster cluster, Job job, boolean fresh) {
         Duration warmUp = fresh ? setup.times().fresh() : setup.times().warmUp();
         boolean fixedRate = job.work() == Work.WATCH_DELAY;
         boolean cold = fresh && stage == Stage.WRITES && !fixedRate && warmUp.compareTo(COLD) >= 0;
@@ -93,7 +93,7 @@ final class LoadStage {
                 setup.times().measured(),
                 cold ? COLD : Duration.ZERO);
         if (!run(peer, cluster, job, plan)) {
-            results.hasNone(peer, job);
+            results.markUnsupported(peer, job);
             progress.printf("bench: %s: %s: this system has no equivalent workload%n", peer.label(), job.label());
             return false;
         }
@@ -118,7 +118,7 @@ final class LoadStage {
         return !work.countsEvents() && work != Work.LOCK_CONTENDED;
     }
 
-    private boolean run(Peer peer, Cluster cluster, Job job, Plan plan) {
+    private boolean run(SystemUnderTest peer, Cluster cluster, Job job, Plan plan) {
         progress.printf(
                 "bench: block %d, %s: %s%s%n",
                 block,
@@ -135,12 +135,12 @@ final class LoadStage {
                 return false;
             }
             try (Workload workload = found.get()) {
-                Others others = Others.since(cluster);
+                BackgroundCpu others = BackgroundCpu.since(cluster);
                 List<Measurement> measured = driver.run(workload, plan);
                 double otherCores = others.cores(cluster);
                 for (Measurement measurement : measured) {
                     boolean cold = measurement.phase().equals("cold");
-                    Map<Metric, Double> values = new EnumMap<>(Figures.of(job.work(), measurement));
+                    Map<Metric, Double> values = new EnumMap<>(SampleMetrics.of(job.work(), measurement));
                     values.put(Metric.OTHERS, otherCores);
                     Phase phase = cold ? Phase.COLD : plan.rate() > 0 ? Phase.STEADY : Phase.FULL;
                     results.add(new Sample(block, peer, job, phase, values));
@@ -151,9 +151,9 @@ final class LoadStage {
     }
 
     /** Measures the CPU time of processes other than the nodes and the load generator. */
-    private record Others(long busyMicros, long ownMicros, long startNanos) {
-        static Others since(Cluster cluster) {
-            return new Others(SystemCpu.busyMicros(), own(cluster), System.nanoTime());
+    private record BackgroundCpu(long busyMicros, long ownMicros, long startNanos) {
+        static BackgroundCpu since(Cluster cluster) {
+            return new BackgroundCpu(SystemCpu.busyMicros(), own(cluster), System.nanoTime());
         }
 
         double cores(Cluster cluster) {

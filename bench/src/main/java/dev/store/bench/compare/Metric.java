@@ -30,11 +30,11 @@ enum Metric {
     OTHERS("other cores", false);
 
     private final String title;
-    private final boolean moreIsBetter;
+    private final boolean higherIsBetter;
 
-    Metric(String title, boolean moreIsBetter) {
+    Metric(String title, boolean higherIsBetter) {
         this.title = title;
-        this.moreIsBetter = moreIsBetter;
+        this.higherIsBetter = higherIsBetter;
     }
 
     /** Returns the column title, with the unit. */
@@ -42,8 +42,8 @@ enum Metric {
         return title;
     }
 
-    boolean moreIsBetter() {
-        return moreIsBetter;
+    boolean higherIsBetter() {
+        return higherIsBetter;
     }
 
     /** Returns the JSON field name. */

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  * can.
  */
 public final class PairedComparison {
-    private static final Duration TURN = Duration.ofSeconds(1);
+    private static final Duration RUN_LENGTH = Duration.ofSeconds(1);
 
     /** Lets the new connections of a run reach their steady rate. */
     private static final Duration RAMP_UP = Duration.ofMillis(300);
@@ -38,7 +38,7 @@ public final class PairedComparison {
         if (rounds < 1 || warmUp.isNegative()) {
             throw new IllegalArgumentException("--rounds must be at least 1, --warmup at least 0");
         }
-        workloads.forEach(workload -> Job.of(workload, 1, Peer.NODES));
+        workloads.forEach(workload -> Job.of(workload, 1, SystemUnderTest.NODES));
         this.workloads = List.copyOf(workloads);
         this.rounds = rounds;
         this.warmUp = warmUp;
@@ -60,25 +60,25 @@ public final class PairedComparison {
     private Trial start(Path home) {
         LocalCluster.prepare(home);
         Summary.Options options =
-                new Summary.Options(home, List.of(Peer.STORE_ETCD), List.of(), 1, warmUp, TURN, false);
-        return new Trial(options, Peer.STORE_ETCD, progress);
+                new Summary.Options(home, List.of(SystemUnderTest.STORE_ETCD), List.of(), 1, warmUp, RUN_LENGTH, false);
+        return new Trial(options, SystemUnderTest.STORE_ETCD, progress);
     }
 
     private List<List<String>> measure(String workload, List<Trial> trials) {
         trials.forEach(trial -> trial.load(workload, warmUp));
-        List<List<Measurement>> turns = List.of(new ArrayList<>(), new ArrayList<>());
+        List<List<Measurement>> runs = List.of(new ArrayList<>(), new ArrayList<>());
         for (int round = 1; round <= rounds; round++) {
             for (int build : BlockOrder.of(List.of(0, 1), round)) {
-                turns.get(build).add(trials.get(build).load(workload, RAMP_UP));
+                runs.get(build).add(trials.get(build).load(workload, RAMP_UP));
             }
         }
         return METRICS.stream()
                 .map(metric -> row(
                         workload + ": " + metric.getKey(),
-                        turns.get(0).stream()
+                        runs.get(0).stream()
                                 .map(metric.getValue()::applyAsDouble)
                                 .toList(),
-                        turns.get(1).stream()
+                        runs.get(1).stream()
                                 .map(metric.getValue()::applyAsDouble)
                                 .toList()))
                 .toList();
@@ -91,8 +91,8 @@ public final class PairedComparison {
                 .toList();
         return List.of(
                 name,
-                Spread.shorten(Spread.of(base).median()),
-                Spread.shorten(Spread.of(changed).median()),
-                Spread.of(factors).asFactor());
+                MedianRange.shorten(MedianRange.of(base).median()),
+                MedianRange.shorten(MedianRange.of(changed).median()),
+                MedianRange.of(factors).asFactor());
     }
 }

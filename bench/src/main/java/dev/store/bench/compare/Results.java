@@ -11,12 +11,12 @@ import java.util.Set;
 
 /** The samples and failures of a comparison, and the statistics over them. */
 final class Results {
-    private final Setup setup;
+    private final ComparisonConfig setup;
     private final List<Sample> samples = new ArrayList<>();
-    private final Map<Peer, Set<Job>> without = new LinkedHashMap<>();
+    private final Map<SystemUnderTest, Set<Job>> unsupported = new LinkedHashMap<>();
     private final List<Failure> failures = new ArrayList<>();
 
-    Results(Setup setup) {
+    Results(ComparisonConfig setup) {
         this.setup = setup;
     }
 
@@ -24,22 +24,22 @@ final class Results {
     record Line(Job job, Phase phase) {}
 
     /** A measurement that failed. */
-    record Failure(int block, Peer peer, String what, String message) {}
+    record Failure(int block, SystemUnderTest peer, String what, String message) {}
 
     void add(Sample sample) {
         samples.add(sample);
     }
 
     /** Records that the system has no equivalent of the job. */
-    void hasNone(Peer peer, Job job) {
-        without.computeIfAbsent(peer, any -> new LinkedHashSet<>()).add(job);
+    void markUnsupported(SystemUnderTest peer, Job job) {
+        unsupported.computeIfAbsent(peer, any -> new LinkedHashSet<>()).add(job);
     }
 
-    boolean isWithout(Peer peer, Job job) {
-        return without.getOrDefault(peer, Set.of()).contains(job);
+    boolean isUnsupported(SystemUnderTest peer, Job job) {
+        return unsupported.getOrDefault(peer, Set.of()).contains(job);
     }
 
-    void failed(int block, Peer peer, String what, String message) {
+    void failed(int block, SystemUnderTest peer, String what, String message) {
         failures.add(new Failure(block, peer, what, message));
     }
 
@@ -47,7 +47,7 @@ final class Results {
         return List.copyOf(failures);
     }
 
-    Setup setup() {
+    ComparisonConfig setup() {
         return setup;
     }
 
@@ -65,15 +65,15 @@ final class Results {
     }
 
     /** Returns a system's metric over all blocks, or empty if it has no sample. */
-    Optional<Spread> figure(Line line, Peer peer, Metric metric) {
+    Optional<MedianRange> spread(Line line, SystemUnderTest peer, Metric metric) {
         List<Double> values = new ArrayList<>(byBlock(line, peer, metric).values());
-        return values.isEmpty() ? Optional.empty() : Optional.of(Spread.of(values));
+        return values.isEmpty() ? Optional.empty() : Optional.of(MedianRange.of(values));
     }
 
     /**
      * Returns the ratio of a system's metric to the base system's, taken within each block. Empty if no block has both.
      */
-    Optional<Spread> ratio(Line line, Peer peer, Metric metric) {
+    Optional<MedianRange> ratio(Line line, SystemUnderTest peer, Metric metric) {
         Map<Integer, Double> base = byBlock(line, setup.base(), metric);
         List<Double> ratios = new ArrayList<>();
         byBlock(line, peer, metric).forEach((block, value) -> {
@@ -82,7 +82,7 @@ final class Results {
                 ratios.add(value / other);
             }
         });
-        return ratios.isEmpty() ? Optional.empty() : Optional.of(Spread.of(ratios));
+        return ratios.isEmpty() ? Optional.empty() : Optional.of(MedianRange.of(ratios));
     }
 
     /** Returns the lowest throughput of any system for a job in a block, or 0 if no system ran the job. */
@@ -109,23 +109,23 @@ final class Results {
         Map<String, Object> map = new LinkedHashMap<>();
         map.put("workload", line.job().label());
         map.put("phase", line.phase().key());
-        for (Peer peer : setup.peers()) {
-            Map<String, Object> figures = new LinkedHashMap<>();
+        for (SystemUnderTest peer : setup.peers()) {
+            Map<String, Object> metrics = new LinkedHashMap<>();
             for (Metric metric : Metric.values()) {
-                figure(line, peer, metric).ifPresent(figure -> {
-                    Map<String, Object> both = new LinkedHashMap<>(asMap(figure));
+                spread(line, peer, metric).ifPresent(spread -> {
+                    Map<String, Object> both = new LinkedHashMap<>(asMap(spread));
                     if (peer != setup.base()) {
                         ratio(line, peer, metric).ifPresent(ratio -> both.put("ratio_to_base", asMap(ratio)));
                     }
-                    figures.put(metric.key(), both);
+                    metrics.put(metric.key(), both);
                 });
             }
-            map.put(peer.label(), isWithout(peer, line.job()) ? "no close form" : figures);
+            map.put(peer.label(), isUnsupported(peer, line.job()) ? "no close form" : metrics);
         }
         return map;
     }
 
-    private static Map<String, Object> asMap(Spread spread) {
+    private static Map<String, Object> asMap(MedianRange spread) {
         Map<String, Object> map = new LinkedHashMap<>();
         map.put("median", spread.median());
         map.put("min", spread.min());
@@ -152,7 +152,7 @@ final class Results {
         return map;
     }
 
-    private Map<Integer, Double> byBlock(Line line, Peer peer, Metric metric) {
+    private Map<Integer, Double> byBlock(Line line, SystemUnderTest peer, Metric metric) {
         Map<Integer, Double> values = new LinkedHashMap<>();
         for (Sample sample : samples) {
             Double value = sample.values().get(metric);

@@ -14,7 +14,7 @@ import java.util.Map;
  * @param phase the kind of load
  * @param values the measured metrics
  */
-record Sample(int block, Peer peer, Job job, Phase phase, Map<Metric, Double> values) {
+record Sample(int block, SystemUnderTest peer, Job job, Phase phase, Map<Metric, Double> values) {
     Sample {
         values = values.isEmpty() ? Map.of() : Collections.unmodifiableMap(new EnumMap<>(values));
     }

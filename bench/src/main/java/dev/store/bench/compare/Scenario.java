@@ -18,7 +18,7 @@ public enum Scenario {
             trial.record("fresh cluster, 10 puts/s: p50, ms", slow.latency().p50() / 1e3);
 
             // A JVM compiles its periodic jobs during the first half minute.
-            Quiet.pause(trial.warmUp().dividedBy(2));
+            IdleWaiter.pause(trial.warmUp().dividedBy(2));
             ProcessFigures idle = trial.idle();
             trial.record(
                     "idle: CPU of three nodes, % of a core",

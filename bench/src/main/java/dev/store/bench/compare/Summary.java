@@ -26,7 +26,7 @@ public final class Summary {
      */
     public record Options(
             Path home,
-            List<Peer> peers,
+            List<SystemUnderTest> peers,
             List<Scenario> scenarios,
             int blocks,
             Duration warmUp,
@@ -53,10 +53,10 @@ public final class Summary {
     public String run() {
         warmUpDriver();
         SummaryTable table = new SummaryTable(options.peers());
-        Quiet quiet = new Quiet(progress);
+        IdleWaiter quiet = new IdleWaiter(progress);
         for (int block = 1; block <= options.blocks(); block++) {
             for (Scenario scenario : options.scenarios()) {
-                for (Peer peer : BlockOrder.of(options.peers(), block)) {
+                for (SystemUnderTest peer : BlockOrder.of(options.peers(), block)) {
                     quiet.await();
                     try (Trial trial = new Trial(options, peer, progress)) {
                         scenario.run(trial);

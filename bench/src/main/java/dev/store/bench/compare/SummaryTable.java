@@ -10,16 +10,16 @@ import java.util.stream.IntStream;
 
 /** The results of a summary: the median of each system, and its factor to the first system in the same block. */
 final class SummaryTable {
-    private final List<Peer> peers;
-    private final Map<String, Map<Peer, List<Double>>> rows = new LinkedHashMap<>();
+    private final List<SystemUnderTest> peers;
+    private final Map<String, Map<SystemUnderTest, List<Double>>> rows = new LinkedHashMap<>();
 
-    SummaryTable(List<Peer> peers) {
+    SummaryTable(List<SystemUnderTest> peers) {
         this.peers = peers;
     }
 
     /** Adds a result. The n-th results of all systems in a row are compared with each other. */
-    void add(String row, Peer peer, double value) {
-        rows.computeIfAbsent(row, unused -> new EnumMap<>(Peer.class))
+    void add(String row, SystemUnderTest peer, double value) {
+        rows.computeIfAbsent(row, unused -> new EnumMap<>(SystemUnderTest.class))
                 .computeIfAbsent(peer, unused -> new ArrayList<>())
                 .add(value);
     }
@@ -35,17 +35,17 @@ final class SummaryTable {
         return Grid.of(cells);
     }
 
-    private List<String> cells(String row, Map<Peer, List<Double>> values) {
+    private List<String> cells(String row, Map<SystemUnderTest, List<Double>> values) {
         List<String> cells = new ArrayList<>(List.of(row));
         List<List<Double>> columns =
                 peers.stream().map(peer -> values.getOrDefault(peer, List.of())).toList();
-        columns.forEach(column -> cells.add(Spread.shorten(Spread.of(column).median())));
+        columns.forEach(column -> cells.add(MedianRange.shorten(MedianRange.of(column).median())));
         List<Double> base = columns.get(0);
         for (List<Double> column : columns.subList(1, columns.size())) {
             List<Double> factors = IntStream.range(0, base.size())
                     .mapToObj(i -> column.get(i) / base.get(i))
                     .toList();
-            cells.add(Spread.of(factors).asFactor());
+            cells.add(MedianRange.of(factors).asFactor());
         }
         return cells;
     }

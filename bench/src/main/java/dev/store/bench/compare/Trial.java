@@ -24,13 +24,13 @@ final class Trial implements AutoCloseable {
     private static final int VALUE_BYTES = 256;
 
     private final Summary.Options options;
-    private final Peer peer;
+    private final SystemUnderTest peer;
     private final PrintStream progress;
     private final Cluster cluster;
     private final Servers servers;
     private final Map<String, Double> results = new LinkedHashMap<>();
 
-    Trial(Summary.Options options, Peer peer, PrintStream progress) {
+    Trial(Summary.Options options, SystemUnderTest peer, PrintStream progress) {
         this.options = options;
         this.peer = peer;
         this.progress = progress;
@@ -50,7 +50,7 @@ final class Trial implements AutoCloseable {
 
     /** Puts keys one at a time, at the three nodes in turn, as etcd's own client does. */
     Measurement sequentialPuts(long count, Duration period) {
-        Job job = Job.of("put@1/" + Peer.NODES, 1, 1);
+        Job job = Job.of("put@1/" + SystemUnderTest.NODES, 1, 1);
         try (Session session = peer.open(cluster, job.connections());
                 Workload puts = workload(session, job, new Driver(servers, progress))) {
             ThreadProfile before = profile();
@@ -62,7 +62,7 @@ final class Trial implements AutoCloseable {
 
     /** Runs a job of {@code bench compare} at its highest rate. */
     Measurement load(String name, Duration warmUp) {
-        Job job = Job.of(name, 1, Peer.NODES);
+        Job job = Job.of(name, 1, SystemUnderTest.NODES);
         Driver driver = new Driver(servers, progress);
         try (Session session = peer.open(cluster, job.connections());
                 Workload workload = workload(session, job, driver)) {
@@ -82,7 +82,7 @@ final class Trial implements AutoCloseable {
     ProcessFigures idle() {
         ThreadProfile threads = profile();
         ProcessFigures before = ProcessFigures.of(servers.pids());
-        Quiet.pause(interval());
+        IdleWaiter.pause(interval());
         ProcessFigures used = ProcessFigures.of(servers.pids()).since(before);
         report("an idle second", threads, interval().toSeconds());
         return used;
@@ -93,7 +93,7 @@ final class Trial implements AutoCloseable {
     }
 
     void record(String row, double value) {
-        progress.printf("bench: %s: %s: %s%n", peer.label(), row, Spread.shorten(value));
+        progress.printf("bench: %s: %s: %s%n", peer.label(), row, MedianRange.shorten(value));
         results.put(row, value);
     }
 

@@ -16,9 +16,9 @@ final class Versions {
     private Versions() {}
 
     /** Returns the versions by JSON field name. A version that cannot be determined is "unknown". */
-    static Map<String, Object> of(Path home, List<Peer> peers) {
+    static Map<String, Object> of(Path home, List<SystemUnderTest> peers) {
         Map<String, Object> versions = new LinkedHashMap<>();
-        for (Peer peer : peers) {
+        for (SystemUnderTest peer : peers) {
             switch (peer) {
                 case ETCD ->
                     versions.put(
@@ -35,10 +35,10 @@ final class Versions {
         return versions;
     }
 
-    private static String firstLine(Path folder, String... command) {
+    private static String firstLine(Path directory, String... command) {
         try {
             Process process = new ProcessBuilder(List.of(command))
-                    .directory(folder.toFile())
+                    .directory(directory.toFile())
                     .redirectErrorStream(true)
                     .start();
             String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that the order of the systems alternates between blocks. */
 class BlockOrderTest {
     @Test
-    void orderTurnsWithEachBlock() {
+    void orderAlternatesWithEachBlock() {
         List<String> systems = List.of("A", "B", "C");
 
         assertThat(BlockOrder.of(systems, 1)).containsExactly("A", "B", "C");

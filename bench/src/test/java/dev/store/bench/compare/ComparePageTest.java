@@ -17,9 +17,9 @@ class ComparePageTest {
             ResultsTest.setup(List.of(PUT, new Job(Work.PUT, 1, 1), new Job(Work.PUT, 1_000, 100), RECOVERY)));
 
     @Test
-    void pageShowsFiguresWithTheirFactorsAndNeedsNothingElse() {
+    void pageShowsResultsWithFactorsAndIsSelfContained() {
         full(PUT, 1_000, 2_500);
-        results.add(new Sample(1, Peer.ETCD, RECOVERY, Phase.ONCE, Map.of(Metric.MILLIS, 1_300.0)));
+        results.add(new Sample(1, SystemUnderTest.ETCD, RECOVERY, Phase.ONCE, Map.of(Metric.MILLIS, 1_300.0)));
 
         String page = new ComparePage(results, Map.of("cores", 2)).html();
 
@@ -35,8 +35,8 @@ class ComparePageTest {
     }
 
     @Test
-    void errorsStandOnTopOfThePageAndUnderTheTable() {
-        results.failed(2, Peer.ETCD, "put", "no leader <after> 90 s");
+    void errorsAppearAtTheTopOfThePageAndBelowTheTable() {
+        results.failed(2, SystemUnderTest.ETCD, "put", "no leader <after> 90 s");
 
         assertThat(new ComparePage(results, Map.of()).html())
                 .contains("<p class='error'>block 2, etcd, put: no leader &lt;after&gt; 90 s</p>");
@@ -44,28 +44,28 @@ class ComparePageTest {
     }
 
     @Test
-    void curveNeedsThreeDifferentNumbers() {
+    void curveNeedsThreeDifferentSizes() {
         full(PUT, 1_000, 2_500);
         full(new Job(Work.PUT, 1, 1), 100, 90);
-        assertThat(new Curve(results, Work.PUT, Metric.PER_SECOND).svg()).isEmpty();
+        assertThat(new ScalingCurve(results, Work.PUT, Metric.PER_SECOND).svg()).isEmpty();
 
         full(new Job(Work.PUT, 1_000, 100), 1_600, 4_000);
-        assertThat(new Curve(results, Work.PUT, Metric.PER_SECOND).svg())
+        assertThat(new ScalingCurve(results, Work.PUT, Metric.PER_SECOND).svg())
                 .contains("<polyline class='store-etcd'")
                 .contains(">1000</text>");
-        assertThat(Curve.worksOf(results)).containsExactly(Work.PUT);
+        assertThat(ScalingCurve.workloadsOf(results)).containsExactly(Work.PUT);
     }
 
     @Test
-    void systemWithNothingCloseIsSaidToHaveNone() {
+    void unsupportedWorkloadIsMarkedInTheTable() {
         full(PUT, 1_000, 2_500);
-        results.hasNone(Peer.ZOOKEEPER, PUT);
+        results.markUnsupported(SystemUnderTest.ZOOKEEPER, PUT);
 
         assertThat(new CompareTable(results).text()).contains("| zookeeper  | no equivalent");
     }
 
     private void full(Job job, double etcd, double store) {
-        results.add(new Sample(1, Peer.ETCD, job, Phase.FULL, Map.of(Metric.PER_SECOND, etcd)));
-        results.add(new Sample(1, Peer.STORE_ETCD, job, Phase.FULL, Map.of(Metric.PER_SECOND, store)));
+        results.add(new Sample(1, SystemUnderTest.ETCD, job, Phase.FULL, Map.of(Metric.PER_SECOND, etcd)));
+        results.add(new Sample(1, SystemUnderTest.STORE_ETCD, job, Phase.FULL, Map.of(Metric.PER_SECOND, store)));
     }
 }

@@ -18,15 +18,15 @@ class ResultsTest {
 
     private final Results results = new Results(setup(List.of(PUT)));
 
-    static Setup setup(List<Job> jobs) {
-        Setup.Times times = new Setup.Times(Duration.ofSeconds(30), Duration.ofSeconds(8), Duration.ofSeconds(10));
-        return new Setup(
+    static ComparisonConfig setup(List<Job> jobs) {
+        ComparisonConfig.Times times = new ComparisonConfig.Times(Duration.ofSeconds(30), Duration.ofSeconds(8), Duration.ofSeconds(10));
+        return new ComparisonConfig(
                 Path.of("home"),
-                List.of(Peer.ETCD, Peer.STORE_ETCD, Peer.ZOOKEEPER),
+                List.of(SystemUnderTest.ETCD, SystemUnderTest.STORE_ETCD, SystemUnderTest.ZOOKEEPER),
                 jobs,
                 3,
                 times,
-                new Setup.Sizes(100_000, 256));
+                new ComparisonConfig.Sizes(100_000, 256));
     }
 
     @Test
@@ -36,33 +36,33 @@ class ResultsTest {
         took(2, 500, 1_100);
         took(3, 100, 190);
 
-        assertThat(results.ratio(LINE, Peer.STORE_ETCD, Metric.PER_SECOND)).contains(new Spread(2.0, 1.9, 2.2));
-        assertThat(results.figure(LINE, Peer.ETCD, Metric.PER_SECOND)).contains(new Spread(500, 100, 1_000));
+        assertThat(results.ratio(LINE, SystemUnderTest.STORE_ETCD, Metric.PER_SECOND)).contains(new MedianRange(2.0, 1.9, 2.2));
+        assertThat(results.spread(LINE, SystemUnderTest.ETCD, Metric.PER_SECOND)).contains(new MedianRange(500, 100, 1_000));
     }
 
     @Test
     void blockInWhichTheBaseFailedHasNoFactor() {
         took(1, 1_000, 2_000);
-        add(2, Peer.STORE_ETCD, 8_000);
+        add(2, SystemUnderTest.STORE_ETCD, 8_000);
 
-        assertThat(results.ratio(LINE, Peer.STORE_ETCD, Metric.PER_SECOND)).contains(new Spread(2, 2, 2));
-        assertThat(results.figure(LINE, Peer.STORE_ETCD, Metric.PER_SECOND)).contains(new Spread(5_000, 2_000, 8_000));
+        assertThat(results.ratio(LINE, SystemUnderTest.STORE_ETCD, Metric.PER_SECOND)).contains(new MedianRange(2, 2, 2));
+        assertThat(results.spread(LINE, SystemUnderTest.STORE_ETCD, Metric.PER_SECOND)).contains(new MedianRange(5_000, 2_000, 8_000));
     }
 
     @Test
-    void systemWithoutFiguresHasNeitherFigureNorFactor() {
+    void systemWithoutSamplesHasNoResultOrFactor() {
         took(1, 1_000, 2_000);
 
-        assertThat(results.figure(LINE, Peer.ZOOKEEPER, Metric.PER_SECOND)).isEmpty();
-        assertThat(results.ratio(LINE, Peer.ZOOKEEPER, Metric.PER_SECOND)).isEmpty();
-        assertThat(results.ratio(LINE, Peer.STORE_ETCD, Metric.DISK)).isEmpty();
+        assertThat(results.spread(LINE, SystemUnderTest.ZOOKEEPER, Metric.PER_SECOND)).isEmpty();
+        assertThat(results.ratio(LINE, SystemUnderTest.ZOOKEEPER, Metric.PER_SECOND)).isEmpty();
+        assertThat(results.ratio(LINE, SystemUnderTest.STORE_ETCD, Metric.DISK)).isEmpty();
     }
 
     @Test
-    void slowestIsOfOneBlockUnderFullLoad() {
+    void slowestThroughputComesFromOneBlockAtMaximumRate() {
         took(1, 1_000, 2_000);
         took(2, 10, 20);
-        results.add(new Sample(1, Peer.ETCD, PUT, Phase.COLD, Map.of(Metric.PER_SECOND, 7.0)));
+        results.add(new Sample(1, SystemUnderTest.ETCD, PUT, Phase.COLD, Map.of(Metric.PER_SECOND, 7.0)));
 
         assertThat(results.slowest(PUT, 1)).isEqualTo(1_000);
         assertThat(results.slowest(new Job(Work.GET, 64, 8), 1)).isZero();
@@ -71,8 +71,8 @@ class ResultsTest {
     @Test
     void jsonHoldsSummarySamplesAndFailures() {
         took(1, 1_000, 2_000);
-        results.hasNone(Peer.ZOOKEEPER, PUT);
-        results.failed(1, Peer.ETCD, "get, 64 clients", "went away");
+        results.markUnsupported(SystemUnderTest.ZOOKEEPER, PUT);
+        results.failed(1, SystemUnderTest.ETCD, "get, 64 clients", "went away");
 
         assertThat(Json.of(results.asMap(Map.of("cores", 2))))
                 .contains("\"cores\": 2")
@@ -83,11 +83,11 @@ class ResultsTest {
     }
 
     private void took(int block, double etcd, double store) {
-        add(block, Peer.ETCD, etcd);
-        add(block, Peer.STORE_ETCD, store);
+        add(block, SystemUnderTest.ETCD, etcd);
+        add(block, SystemUnderTest.STORE_ETCD, store);
     }
 
-    private void add(int block, Peer peer, double perSecond) {
+    private void add(int block, SystemUnderTest peer, double perSecond) {
         results.add(new Sample(block, peer, PUT, Phase.FULL, Map.of(Metric.PER_SECOND, perSecond)));
     }
 }

@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Test;
 class SummaryTableTest {
     @Test
     void factorsAreTakenWithinEachBlock() {
-        SummaryTable table = new SummaryTable(List.of(Peer.ETCD, Peer.STORE));
-        List.of(1.0, 4.0, 2.0).forEach(value -> table.add("p50", Peer.ETCD, value));
-        List.of(3.0, 6.0, 8.0).forEach(value -> table.add("p50", Peer.STORE, value));
+        SummaryTable table = new SummaryTable(List.of(SystemUnderTest.ETCD, SystemUnderTest.STORE));
+        List.of(1.0, 4.0, 2.0).forEach(value -> table.add("p50", SystemUnderTest.ETCD, value));
+        List.of(3.0, 6.0, 8.0).forEach(value -> table.add("p50", SystemUnderTest.STORE, value));
 
         assertThat(table.markdown().replace(" ", "").lines())
                 .containsExactly(

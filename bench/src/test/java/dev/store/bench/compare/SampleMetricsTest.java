@@ -13,15 +13,15 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Tests which metrics are extracted from a measurement. */
-class FiguresTest {
+class SampleMetricsTest {
     private static final Latency OPERATIONS = new Latency(100, 2_000, 3_000, 4_000, 5_000, 6_000);
     private static final Latency EVENTS = new Latency(10_000, 20_000, 30_000, 40_000, 50_000, 60_000);
 
     @Test
     void putIsCountedAndTimedByItsOperations() {
-        Map<Metric, Double> figures = Figures.of(Work.PUT, measured(0));
+        Map<Metric, Double> metrics = SampleMetrics.of(Work.PUT, measured(0));
 
-        assertThat(figures)
+        assertThat(metrics)
                 .containsEntry(Metric.PER_SECOND, 50.0)
                 .containsEntry(Metric.P99, 4.0)
                 .containsEntry(Metric.RESIDENT, 3.0);
@@ -29,32 +29,32 @@ class FiguresTest {
 
     @Test
     void watchIsCountedAndTimedByItsEvents() {
-        Map<Metric, Double> figures = Figures.of(Work.WATCH, measured(0));
+        Map<Metric, Double> metrics = SampleMetrics.of(Work.WATCH, measured(0));
 
-        assertThat(figures).containsEntry(Metric.PER_SECOND, 5_000.0).containsEntry(Metric.P50, 20.0);
+        assertThat(metrics).containsEntry(Metric.PER_SECOND, 5_000.0).containsEntry(Metric.P50, 20.0);
     }
 
     @Test
-    void contendedLockTellsItsHandOverBesideItsCycles() {
-        Map<Metric, Double> figures = Figures.of(Work.LOCK_CONTENDED, measured(0));
+    void contendedLockReportsHandOverTimeAndCycles() {
+        Map<Metric, Double> metrics = SampleMetrics.of(Work.LOCK_CONTENDED, measured(0));
 
-        assertThat(figures)
+        assertThat(metrics)
                 .containsEntry(Metric.PER_SECOND, 50.0)
                 .containsEntry(Metric.P50, 2.0)
                 .containsEntry(Metric.HAND_OVER_P50, 20.0);
     }
 
     @Test
-    void stretchThatMostlyFailedIsAnErrorRatherThanAFigure() {
-        assertThat(Figures.of(Work.PUT, measured(5))).containsKey(Metric.ERRORS);
-        assertThatThrownBy(() -> Figures.of(Work.PUT, measured(50)))
+    void intervalWithTooManyFailuresIsAnError() {
+        assertThat(SampleMetrics.of(Work.PUT, measured(5))).containsKey(Metric.ERRORS);
+        assertThatThrownBy(() -> SampleMetrics.of(Work.PUT, measured(50)))
                 .isInstanceOf(ClusterException.class)
                 .hasMessage(
                         "put: 100 operations succeeded, and failed: {UNAVAILABLE=50} (expected: at most 10.0 % fail)");
     }
 
     @Test
-    void stretchInWhichNothingEndedIsAnError() {
+    void intervalWithoutCompletedOperationsIsAnError() {
         Measurement nothing = new Measurement(
                 "watch",
                 "warm",
@@ -67,7 +67,7 @@ class FiguresTest {
                 0,
                 new TreeMap<>());
 
-        assertThatThrownBy(() -> Figures.of(Work.WATCH, nothing)).isInstanceOf(ClusterException.class);
+        assertThatThrownBy(() -> SampleMetrics.of(Work.WATCH, nothing)).isInstanceOf(ClusterException.class);
     }
 
     private static Measurement measured(long failed) {

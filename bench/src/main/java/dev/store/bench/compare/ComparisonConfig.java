@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  * @param times the warm-up and measurement durations
  * @param sizes the size of the data
  */
-public record Setup(Path home, List<Peer> peers, List<Job> jobs, int blocks, Times times, Sizes sizes) {
+public record ComparisonConfig(Path home, List<SystemUnderTest> peers, List<Job> jobs, int blocks, Times times, Sizes sizes) {
     /** Estimated time to start and stop a cluster, and to wait until the machine is idle. */
     private static final int START_SECONDS = 12;
     /** Estimated rate of preloading keys. */
@@ -28,7 +28,7 @@ public record Setup(Path home, List<Peer> peers, List<Job> jobs, int blocks, Tim
     /** Estimated duration of most one-time events. Lease expiry takes longer. */
     private static final int EVENT_SECONDS = 6;
 
-    public Setup {
+    public ComparisonConfig {
         peers = List.copyOf(peers);
         jobs = List.copyOf(jobs);
         if (peers.isEmpty()) {
@@ -76,7 +76,7 @@ public record Setup(Path home, List<Peer> peers, List<Job> jobs, int blocks, Tim
     }
 
     /** Returns the jobs of a stage, grouped by the cluster that they share. */
-    List<List<Job>> sharing(Stage stage) {
+    List<List<Job>> jobsByCluster(Stage stage) {
         List<Job> all = jobs(stage);
         if (stage != Stage.FILLED) {
             return all.isEmpty() ? List.of() : List.of(all);
@@ -87,7 +87,7 @@ public record Setup(Path home, List<Peer> peers, List<Job> jobs, int blocks, Tim
     }
 
     /** Returns the system that the others are compared with. */
-    Peer base() {
+    SystemUnderTest base() {
         return peers.get(0);
     }
 
@@ -101,7 +101,7 @@ public record Setup(Path home, List<Peer> peers, List<Job> jobs, int blocks, Tim
                     : blocks * times.warmUp().plus(times.measured()).toSeconds() + (blocks - 1) * steady;
         }
         for (Stage stage : List.of(Stage.READS, Stage.WRITES, Stage.FILLED)) {
-            for (List<Job> shared : sharing(stage)) {
+            for (List<Job> shared : jobsByCluster(stage)) {
                 long keys = stage == Stage.FILLED ? shared.get(0).count() : 0;
                 seconds += blocks
                         * (START_SECONDS

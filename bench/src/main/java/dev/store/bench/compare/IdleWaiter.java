@@ -8,14 +8,14 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /** Waits, for a limited time, until the machine is idle. */
-final class Quiet {
+final class IdleWaiter {
     private static final double BUSY_SHARE = 0.2;
-    private static final Duration LOOK = Duration.ofSeconds(1);
-    private static final int LOOKS = 20;
+    private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(1);
+    private static final int MAX_SAMPLES = 20;
 
     private final PrintStream progress;
 
-    Quiet(PrintStream progress) {
+    IdleWaiter(PrintStream progress) {
         this.progress = progress;
     }
 
@@ -23,7 +23,7 @@ final class Quiet {
     void await() {
         sync();
         double busy = 1;
-        for (int i = 0; i < LOOKS && busy > BUSY_SHARE; i++) {
+        for (int i = 0; i < MAX_SAMPLES && busy > BUSY_SHARE; i++) {
             busy = busyShare();
         }
         if (busy > BUSY_SHARE) {
@@ -31,14 +31,14 @@ final class Quiet {
                     Locale.ROOT,
                     "bench: the machine is still %.0f %% busy after %d s; the next results may be unreliable%n",
                     100 * busy,
-                    LOOKS * LOOK.toSeconds());
+                    MAX_SAMPLES * SAMPLE_INTERVAL.toSeconds());
         }
     }
 
     private static double busyShare() {
         long before = SystemCpu.busyMicros();
         long start = System.nanoTime();
-        pause(LOOK);
+        pause(SAMPLE_INTERVAL);
         double micros = (System.nanoTime() - start) / 1e3;
         return (SystemCpu.busyMicros() - before) / micros / Runtime.getRuntime().availableProcessors();
     }

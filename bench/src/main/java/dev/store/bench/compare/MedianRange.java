@@ -8,15 +8,15 @@ import java.util.Locale;
  *
  * @param median the middle value, or the mean of the two middle values
  */
-record Spread(double median, double min, double max) {
+record MedianRange(double median, double min, double max) {
     /** Summarizes a non-empty list. */
-    static Spread of(List<Double> numbers) {
+    static MedianRange of(List<Double> numbers) {
         if (numbers.isEmpty()) {
             throw new IllegalArgumentException("no numbers (expected: at least one)");
         }
         List<Double> sorted = numbers.stream().sorted().toList();
         int count = sorted.size();
-        return new Spread(
+        return new MedianRange(
                 (sorted.get((count - 1) / 2) + sorted.get(count / 2)) / 2, sorted.get(0), sorted.get(count - 1));
     }
 

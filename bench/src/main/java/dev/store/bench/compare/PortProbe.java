@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** Probes the client ports of nodes that are starting. */
-final class Ports {
-    private static final int PATIENCE_MILLIS = 100;
+final class PortProbe {
+    private static final int TIMEOUT_MILLIS = 100;
 
     private final List<String> endpoints;
 
-    Ports(List<String> endpoints) {
+    PortProbe(List<String> endpoints) {
         this.endpoints = endpoints;
     }
 
@@ -25,7 +25,7 @@ final class Ports {
                 socket.connect(
                         new InetSocketAddress(
                                 endpoint.substring(0, colon), Integer.parseInt(endpoint.substring(colon + 1))),
-                        PATIENCE_MILLIS);
+                        TIMEOUT_MILLIS);
                 return Optional.of(node);
             } catch (IOException e) {
                 // The node does not listen yet.

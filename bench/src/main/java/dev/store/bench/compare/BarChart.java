@@ -8,17 +8,17 @@ import java.util.Optional;
  * An SVG bar chart of one metric, with a group for each workload and a bar for each system. Each group has its own
  * scale.
  */
-final class Bars {
+final class BarChart {
     private static final int WIDTH = 1_000;
     private static final int LABELS = 360;
     private static final int ROW = 17;
     private static final int GAP = 9;
     /** Space for the value and the factor to the right of a bar. */
-    private static final int BEHIND = 250;
+    private static final int VALUE_WIDTH = 250;
 
     private final Results results;
 
-    Bars(Results results) {
+    BarChart(Results results) {
         this.results = results;
     }
 
@@ -28,16 +28,16 @@ final class Bars {
         int y = 4;
         for (Results.Line line : lines) {
             double most = results.setup().peers().stream()
-                    .flatMap(peer -> results.figure(line, peer, metric).stream())
-                    .mapToDouble(Spread::median)
+                    .flatMap(peer -> results.spread(line, peer, metric).stream())
+                    .mapToDouble(MedianRange::median)
                     .max()
                     .orElse(0);
             if (most > 0) {
                 svg.append(text(0, y + 12, "label", line.job().label()));
-                for (Peer peer : results.setup().peers()) {
-                    Optional<Spread> figure = results.figure(line, peer, metric);
-                    if (figure.isPresent()) {
-                        svg.append(bar(line, peer, metric, figure.get(), most, y));
+                for (SystemUnderTest peer : results.setup().peers()) {
+                    Optional<MedianRange> spread = results.spread(line, peer, metric);
+                    if (spread.isPresent()) {
+                        svg.append(bar(line, peer, metric, spread.get(), most, y));
                         y += ROW;
                     }
                 }
@@ -55,9 +55,9 @@ final class Bars {
                         svg);
     }
 
-    private String bar(Results.Line line, Peer peer, Metric metric, Spread figure, double most, int y) {
-        double room = WIDTH - LABELS - BEHIND;
-        double width = Math.max(1, room * figure.median() / most);
+    private String bar(Results.Line line, SystemUnderTest peer, Metric metric, MedianRange spread, double most, int y) {
+        double room = WIDTH - LABELS - VALUE_WIDTH;
+        double width = Math.max(1, room * spread.median() / most);
         String factor = peer == results.setup().base()
                 ? ""
                 : results.ratio(line, peer, metric)
@@ -72,13 +72,13 @@ final class Bars {
                         width,
                         ROW - 3,
                         peer.label(),
-                        Spread.shorten(figure.min()),
-                        Spread.shorten(figure.max()))
+                        MedianRange.shorten(spread.min()),
+                        MedianRange.shorten(spread.max()))
                 + text(
                         LABELS + width + 6,
                         y + 12,
                         "value",
-                        peer.label() + "  " + Spread.shorten(figure.median()) + factor);
+                        peer.label() + "  " + MedianRange.shorten(spread.median()) + factor);
     }
 
     private static String text(double x, int y, String style, String text) {

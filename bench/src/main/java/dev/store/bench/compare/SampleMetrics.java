@@ -8,11 +8,11 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /** Extracts the compared metrics from a {@link Measurement}. */
-final class Figures {
+final class SampleMetrics {
     /** Above this error rate, an interval measures the error path instead of the workload. */
-    private static final double MOST_ERRORS_PERCENT = 10;
+    private static final double MAX_ERROR_PERCENT = 10;
 
-    private Figures() {}
+    private SampleMetrics() {}
 
     /** Returns the metrics of an interval, and throws if too many of its operations failed. */
     static Map<Metric, Double> of(Work work, Measurement measured) {
@@ -20,9 +20,9 @@ final class Figures {
         long failed =
                 measured.errors().values().stream().mapToLong(Long::longValue).sum();
         double errors = succeeded + failed == 0 ? 100 : 100.0 * failed / (succeeded + failed);
-        if (errors > MOST_ERRORS_PERCENT) {
+        if (errors > MAX_ERROR_PERCENT) {
             throw new ClusterException(work.label() + ": " + succeeded + " operations succeeded, and failed: "
-                    + measured.errors() + " (expected: at most " + MOST_ERRORS_PERCENT + " % fail)");
+                    + measured.errors() + " (expected: at most " + MAX_ERROR_PERCENT + " % fail)");
         }
         Latency latency = work.countsEvents() ? measured.eventLatency() : measured.latency();
         Map<Metric, Double> values = new EnumMap<>(Metric.class);

@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** A system under test: how its cluster is started, and which protocol the load uses. */
-public enum Peer {
+public enum SystemUnderTest {
     /** etcd, over its own protocol. */
     ETCD("etcd, three processes, " + EtcdCluster.OPTIONS + ", otherwise defaults; load over etcd's protocol") {
         @Override
@@ -72,7 +72,7 @@ public enum Peer {
 
     private final String description;
 
-    Peer(String description) {
+    SystemUnderTest(String description) {
         this.description = description;
     }
 
@@ -93,11 +93,11 @@ public enum Peer {
     }
 
     /** Returns the system with this label. */
-    public static Peer of(String label) {
+    public static SystemUnderTest of(String label) {
         return Arrays.stream(values())
                 .filter(peer -> peer.label().equals(label))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("system: \"" + label + "\" (expected: one of "
-                        + Arrays.stream(values()).map(Peer::label).collect(Collectors.joining(", ")) + ")"));
+                        + Arrays.stream(values()).map(SystemUnderTest::label).collect(Collectors.joining(", ")) + ")"));
     }
 }

@@ -13,9 +13,9 @@ import java.util.TreeMap;
  * An SVG scaling curve: one metric of one workload by the number of clients, watchers or keys. Both axes are
  * logarithmic.
  */
-final class Curve {
+final class ScalingCurve {
     /** The minimum number of points of a curve. */
-    static final int FEWEST = 3;
+    static final int MIN_POINTS = 3;
 
     private static final int WIDTH = 480;
     private static final int HEIGHT = 260;
@@ -28,7 +28,7 @@ final class Curve {
     private final Work work;
     private final Metric metric;
 
-    Curve(Results results, Work work, Metric metric) {
+    ScalingCurve(Results results, Work work, Metric metric) {
         this.results = results;
         this.work = work;
         this.metric = metric;
@@ -53,7 +53,7 @@ final class Curve {
         List<Results.Line> lines = lines();
         List<Point> all = new ArrayList<>();
         results.setup().peers().forEach(peer -> all.addAll(points(lines, peer)));
-        if (lines.size() < FEWEST || all.isEmpty()) {
+        if (lines.size() < MIN_POINTS || all.isEmpty()) {
             return "";
         }
         double fewest = lines.get(0).job().count();
@@ -83,7 +83,7 @@ final class Curve {
                 WIDTH - RIGHT,
                 HEIGHT - 3,
                 work.counts().word()));
-        for (Peer peer : results.setup().peers()) {
+        for (SystemUnderTest peer : results.setup().peers()) {
             StringBuilder points = new StringBuilder();
             for (Point point : points(lines, peer)) {
                 points.append(String.format(
@@ -97,21 +97,21 @@ final class Curve {
     }
 
     /** Returns the workloads that were measured at enough sizes for a curve. */
-    static List<Work> worksOf(Results results) {
+    static List<Work> workloadsOf(Results results) {
         return results.setup().jobs().stream()
                 .map(Job::work)
                 .distinct()
                 .filter(work ->
-                        new Curve(results, work, Metric.PER_SECOND).lines().size() >= FEWEST)
+                        new ScalingCurve(results, work, Metric.PER_SECOND).lines().size() >= MIN_POINTS)
                 .sorted(Comparator.naturalOrder())
                 .toList();
     }
 
-    private List<Point> points(List<Results.Line> lines, Peer peer) {
+    private List<Point> points(List<Results.Line> lines, SystemUnderTest peer) {
         List<Point> points = new ArrayList<>();
         for (Results.Line line : lines) {
-            Optional<Spread> figure = results.figure(line, peer, metric);
-            figure.filter(spread -> spread.median() > 0)
+            Optional<MedianRange> result = results.spread(line, peer, metric);
+            result.filter(spread -> spread.median() > 0)
                     .ifPresent(spread -> points.add(new Point(line.job().count(), spread.median())));
         }
         return points;
