@@ -5,9 +5,9 @@ import dev.store.bench.cluster.ConsulCluster;
 import dev.store.bench.cluster.Executables;
 import dev.store.bench.cluster.LocalCluster;
 import dev.store.bench.compare.BlockOrder;
-import dev.store.bench.consul.Figure;
-import dev.store.bench.consul.Resolving;
-import dev.store.bench.consul.Waiting;
+import dev.store.bench.consul.BlockingQueryBenchmark;
+import dev.store.bench.consul.LabeledResult;
+import dev.store.bench.consul.ResolveBenchmark;
 import dev.store.bench.figures.Grid;
 import dev.store.bench.load.Plan;
 import java.nio.file.Path;
@@ -80,12 +80,12 @@ final class ConsulCommand implements Callable<Integer> {
     }
 
     private void measure(String system, Cluster cluster) {
-        List<Figure> results = new ArrayList<>();
-        results.addAll(new Resolving(cluster, System.err).measure(plan(freshWarmUp), plan(warmUp)));
-        results.addAll(new Waiting(cluster, Duration.ofSeconds(seconds)).measure(waiting));
+        List<LabeledResult> results = new ArrayList<>();
+        results.addAll(new ResolveBenchmark(cluster, System.err).measure(plan(freshWarmUp), plan(warmUp)));
+        results.addAll(new BlockingQueryBenchmark(cluster, Duration.ofSeconds(seconds)).measure(waiting));
         cluster.checkAlive();
-        for (Figure each : results) {
-            found.computeIfAbsent(each.what(), what -> new LinkedHashMap<>())
+        for (LabeledResult each : results) {
+            found.computeIfAbsent(each.label(), what -> new LinkedHashMap<>())
                     .computeIfAbsent(system, name -> new ArrayList<>())
                     .add(each.value());
         }

@@ -21,10 +21,10 @@ final class Catalog {
 
     /** Registers or updates an instance. */
     void register(String service, String id) {
-        Answer answer = clients.ask(0, "PUT", "/v1/catalog/register", INSTANCE.formatted(service, id))
+        Answer response = clients.ask(0, "PUT", "/v1/catalog/register", INSTANCE.formatted(service, id))
                 .join();
-        if (answer.status() != 200) {
-            throw new IllegalStateException("register " + service + ": " + answer);
+        if (response.status() != 200) {
+            throw new IllegalStateException("register " + service + ": " + response);
         }
     }
 

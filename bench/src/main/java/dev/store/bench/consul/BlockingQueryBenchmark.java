@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Measures Consul blocking queries: clients wait at the leader for changes of services, each on its own connection. */
-public final class Waiting {
-    private static final int WAIT_FOR_EACH = 10;
+public final class BlockingQueryBenchmark {
+    private static final int QUERIES_PER_SERVICE = 10;
     private static final int CHANGES = 50;
     private static final int THREADS = 1;
 
@@ -22,21 +22,21 @@ public final class Waiting {
 
     private final Cluster cluster;
     private final Duration length;
-    private final AtomicInteger answered = new AtomicInteger();
+    private final AtomicInteger completed = new AtomicInteger();
 
     /** Creates a benchmark that measures idle CPU time over intervals of {@code length}. */
-    public Waiting(Cluster cluster, Duration length) {
+    public BlockingQueryBenchmark(Cluster cluster, Duration length) {
         this.cluster = cluster;
         this.length = length;
     }
 
     /** Starts the blocking queries, ten per service, and then changes some of the services. */
-    public List<Figure> measure(int queries) {
+    public List<LabeledResult> measure(int queries) {
         List<String> leader = List.of(cluster.endpoints().get(cluster.leader()));
-        List<Figure> figures = new ArrayList<>();
+        List<LabeledResult> results = new ArrayList<>();
         try (HttpClients writer = new HttpClients(leader, 1, THREADS)) {
             Catalog catalog = new Catalog(writer);
-            long[] indexes = new long[Math.max(1, queries / WAIT_FOR_EACH)];
+            long[] indexes = new long[Math.max(1, queries / QUERIES_PER_SERVICE)];
             for (int i = 0; i < indexes.length; i++) {
                 catalog.register(name(i), name(i));
                 indexes[i] = catalog.index(name(i));
@@ -48,13 +48,13 @@ public final class Waiting {
             try (HttpClients waiters = new HttpClients(leader, queries, THREADS)) {
                 List<List<CompletableFuture<?>>> waiting = begin(waiters, queries, indexes);
                 pause(SETTLE_SECONDS);
-                String who = String.format("%,d blocking queries", queries);
-                figures.add(new Figure(who + ", % of a core", 100 * (cores() - idle)));
-                figures.add(new Figure(who + ", resident MiB", residentMiB() - before));
-                change(catalog, waiting, figures);
+                String label = String.format("%,d blocking queries", queries);
+                results.add(new LabeledResult(label + ", % of a core", 100 * (cores() - idle)));
+                results.add(new LabeledResult(label + ", resident MiB", residentMiB() - before));
+                change(catalog, waiting, results);
             }
         }
-        return figures;
+        return results;
     }
 
     /** Starts the queries and returns them grouped by service. */
@@ -67,13 +67,13 @@ public final class Waiting {
             int service = i % indexes.length;
             String path = Catalog.path(name(service)) + "?wait=10m&index=" + indexes[service];
             waiting.get(service)
-                    .add(waiters.ask(i, "GET", path, "").thenAccept((Answer answer) -> answered.incrementAndGet()));
+                    .add(waiters.ask(i, "GET", path, "").thenAccept((Answer response) -> completed.incrementAndGet()));
         }
         return waiting;
     }
 
-    private void change(Catalog catalog, List<List<CompletableFuture<?>>> waiting, List<Figure> figures) {
-        int early = answered.get();
+    private void change(Catalog catalog, List<List<CompletableFuture<?>>> waiting, List<LabeledResult> results) {
+        int early = completed.get();
         int concerned = 0;
         List<Double> millis = new ArrayList<>();
         for (int i = 0; i < Math.min(CHANGES, waiting.size()); i++) {
@@ -86,9 +86,9 @@ public final class Waiting {
         }
         pause(1);
         millis.sort(null);
-        figures.add(new Figure("change until all its queries return, p50 ms", millis.get(millis.size() / 2)));
-        figures.add(new Figure("the same, max ms", millis.get(millis.size() - 1)));
-        figures.add(new Figure("spurious wake-ups", early + answered.get() - concerned));
+        results.add(new LabeledResult("change until all its queries return, p50 ms", millis.get(millis.size() / 2)));
+        results.add(new LabeledResult("the same, max ms", millis.get(millis.size() - 1)));
+        results.add(new LabeledResult("spurious wake-ups", early + completed.get() - concerned));
     }
 
     private static String name(int service) {

@@ -1,4 +1,4 @@
 package dev.store.bench.consul;
 
 /** A measured value with its label. */
-public record Figure(String what, double value) {}
+public record LabeledResult(String label, double value) {}

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Measures clients that repeatedly query the healthy instances of a service. */
-public final class Resolving {
+public final class ResolveBenchmark {
     private static final String SERVICE = "resolved";
     private static final int INSTANCES = 10;
     private static final int THREADS = 2;
@@ -21,32 +21,32 @@ public final class Resolving {
     private final PrintStream progress;
 
     /** Creates a benchmark that reports its progress to a stream. */
-    public Resolving(Cluster cluster, PrintStream progress) {
+    public ResolveBenchmark(Cluster cluster, PrintStream progress) {
         this.cluster = cluster;
         this.progress = progress;
     }
 
     /** Queries all servers, first with {@code stale} reads and then with the default consistency. */
-    public List<Figure> measure(Plan first, Plan second) {
-        List<Figure> figures = new ArrayList<>();
+    public List<LabeledResult> measure(Plan first, Plan second) {
+        List<LabeledResult> results = new ArrayList<>();
         try (HttpClients clients = new HttpClients(cluster.endpoints(), first.clients(), THREADS)) {
             Catalog catalog = new Catalog(clients);
             for (int i = 0; i < INSTANCES; i++) {
                 catalog.register(SERVICE, SERVICE + i);
             }
             String path = Catalog.path(SERVICE) + "?passing";
-            measure(Workload.of("resolve, `stale`", clients.get(path + "&stale")), first, figures);
-            measure(Workload.of("resolve", clients.get(path)), second, figures);
+            measure(Workload.of("resolve, `stale`", clients.get(path + "&stale")), first, results);
+            measure(Workload.of("resolve", clients.get(path)), second, results);
         }
-        return figures;
+        return results;
     }
 
-    private void measure(Workload load, Plan plan, List<Figure> figures) {
+    private void measure(Workload load, Plan plan, List<LabeledResult> results) {
         Driver driver = new Driver(new Servers(cluster.pids(), cluster.directory()), progress);
         Measurement found = driver.run(load, plan).get(0);
-        figures.add(new Figure(load.name() + ", per second", found.perSecond()));
-        figures.add(new Figure(load.name() + ", p99 ms", found.latency().p99() / 1e3));
-        figures.add(new Figure(load.name() + ", CPU of all servers, µs", found.serverMicrosPerOp()));
-        found.errors().forEach((code, count) -> figures.add(new Figure(load.name() + ", " + code, count)));
+        results.add(new LabeledResult(load.name() + ", per second", found.perSecond()));
+        results.add(new LabeledResult(load.name() + ", p99 ms", found.latency().p99() / 1e3));
+        results.add(new LabeledResult(load.name() + ", CPU of all servers, µs", found.serverMicrosPerOp()));
+        found.errors().forEach((code, count) -> results.add(new LabeledResult(load.name() + ", " + code, count)));
     }
 }
