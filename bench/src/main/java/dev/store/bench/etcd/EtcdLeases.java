@@ -51,7 +51,7 @@ final class EtcdLeases {
                 client,
                 KVGrpc.getPutMethod(),
                 put,
-                (PutResponse answer) -> revoke(client, granted.getID(), done),
+                (PutResponse response) -> revoke(client, granted.getID(), done),
                 done);
     }
 

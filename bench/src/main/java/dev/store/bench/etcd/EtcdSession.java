@@ -79,26 +79,26 @@ public final class EtcdSession implements Session {
     }
 
     @Override
-    public CompletableFuture<?> put(int connection, Duration patience) {
+    public CompletableFuture<?> put(int connection, Duration timeout) {
         return connections.ask(
                 connection,
                 KVGrpc.getPutMethod(),
                 PutRequest.newBuilder().setKey(PROBE).setValue(PROBE).build(),
-                patience);
+                timeout);
     }
 
     @Override
-    public CompletableFuture<?> read(int connection, Duration patience) {
+    public CompletableFuture<?> read(int connection, Duration timeout) {
         return connections.ask(
                 connection,
                 KVGrpc.getRangeMethod(),
                 RangeRequest.newBuilder().setKey(PROBE).setSerializable(true).build(),
-                patience);
+                timeout);
     }
 
     @Override
     public Optional<Lapse> lapse() {
-        return Optional.of(new EtcdLapse(connections));
+        return Optional.of(new EtcdMassExpiry(connections));
     }
 
     @Override

@@ -62,7 +62,7 @@ final class EtcdWatches implements FanOut.Wire {
         for (int left = watchers; left > 0; left -= watchesPerStream) {
             StreamObserver<WatchRequest> requests = ClientCalls.asyncBidiStreamingCall(
                     connections.of(streams.size()).newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT),
-                    new Answers(arrivals));
+                    new ResponseObserver(arrivals));
             streams.add(requests);
             for (int i = 0; i < Math.min(left, watchesPerStream); i++) {
                 requests.onNext(create);
@@ -87,10 +87,10 @@ final class EtcdWatches implements FanOut.Wire {
                 Status.CANCELLED.withDescription("the workload has finished").asException()));
     }
 
-    private final class Answers implements StreamObserver<WatchResponse> {
+    private final class ResponseObserver implements StreamObserver<WatchResponse> {
         private final FanOut.Arrivals arrivals;
 
-        Answers(FanOut.Arrivals arrivals) {
+        ResponseObserver(FanOut.Arrivals arrivals) {
             this.arrivals = arrivals;
         }
 

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Makes many etcd leases expire at the same time, by granting them and then renewing all of them at once. */
-final class EtcdLapse implements Session.Lapse {
+final class EtcdMassExpiry implements Session.Lapse {
     /** Long enough to grant all leases, even on a cold cluster. Waiting for the TTL is not part of the result. */
     private static final long TTL_SECONDS = 60;
 
@@ -31,7 +31,7 @@ final class EtcdLapse implements Session.Lapse {
 
     private final Connections connections;
 
-    EtcdLapse(Connections connections) {
+    EtcdMassExpiry(Connections connections) {
         this.connections = connections;
     }
 
