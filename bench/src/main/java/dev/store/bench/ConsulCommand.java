@@ -8,8 +8,8 @@ import dev.store.bench.compare.BlockOrder;
 import dev.store.bench.consul.BlockingQueryBenchmark;
 import dev.store.bench.consul.LabeledResult;
 import dev.store.bench.consul.ResolveBenchmark;
-import dev.store.bench.figures.Grid;
 import dev.store.bench.load.Plan;
+import dev.store.bench.stats.MarkdownTable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,7 +75,7 @@ final class ConsulCommand implements Callable<Integer> {
                 }
             }
         }
-        System.out.print(Grid.of(rows(systems)));
+        System.out.print(MarkdownTable.of(rows(systems)));
         return 0;
     }
 

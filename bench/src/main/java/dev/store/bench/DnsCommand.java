@@ -2,8 +2,6 @@ package dev.store.bench;
 
 import dev.store.api.text.HostPort;
 import dev.store.bench.cluster.CliCluster;
-import dev.store.bench.figures.Grid;
-import dev.store.bench.figures.Measurement;
 import dev.store.bench.load.Connections;
 import dev.store.bench.load.DnsWorkload;
 import dev.store.bench.load.Driver;
@@ -12,6 +10,8 @@ import dev.store.bench.load.Plan;
 import dev.store.bench.load.Servers;
 import dev.store.bench.load.Workload;
 import dev.store.bench.load.Workloads;
+import dev.store.bench.stats.MarkdownTable;
+import dev.store.bench.stats.Measurement;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,7 +64,7 @@ final class DnsCommand implements Callable<Integer> {
                 }
             }
         }
-        System.out.print(Grid.of(rows));
+        System.out.print(MarkdownTable.of(rows));
         return 0;
     }
 

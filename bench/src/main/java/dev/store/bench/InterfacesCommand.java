@@ -1,9 +1,9 @@
 package dev.store.bench;
 
 import dev.store.bench.cluster.CliCluster;
-import dev.store.bench.figures.Grid;
 import dev.store.bench.interfaces.Delay;
 import dev.store.bench.interfaces.Interfaces;
+import dev.store.bench.stats.MarkdownTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -32,7 +32,7 @@ final class InterfacesCommand implements Callable<Integer> {
                         cluster.endpoints().get(0), cluster.endpoints().get(1))) {
             // The first pass is the warm-up.
             interfaces.measure(times);
-            System.out.print(Grid.of(rows(interfaces.measure(times))));
+            System.out.print(MarkdownTable.of(rows(interfaces.measure(times))));
         }
         return 0;
     }

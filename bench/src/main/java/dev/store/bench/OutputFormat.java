@@ -1,8 +1,8 @@
 package dev.store.bench;
 
-import dev.store.bench.figures.Json;
-import dev.store.bench.figures.Measurement;
-import dev.store.bench.figures.Table;
+import dev.store.bench.stats.Json;
+import dev.store.bench.stats.Measurement;
+import dev.store.bench.stats.MeasurementTable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +12,7 @@ enum OutputFormat {
     TABLE {
         @Override
         String write(List<Measurement> measurements, Map<String, Object> facts) {
-            return Table.of(measurements);
+            return MeasurementTable.of(measurements);
         }
     },
     JSON {

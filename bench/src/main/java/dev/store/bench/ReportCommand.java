@@ -1,9 +1,9 @@
 package dev.store.bench;
 
-import dev.store.bench.figures.Json;
-import dev.store.bench.figures.Machine;
 import dev.store.bench.report.Report;
 import dev.store.bench.report.Section;
+import dev.store.bench.stats.Json;
+import dev.store.bench.stats.Machine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

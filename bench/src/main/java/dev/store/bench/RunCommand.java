@@ -1,8 +1,6 @@
 package dev.store.bench;
 
 import dev.store.bench.cluster.LocalCluster;
-import dev.store.bench.figures.Machine;
-import dev.store.bench.figures.Measurement;
 import dev.store.bench.load.Connections;
 import dev.store.bench.load.Driver;
 import dev.store.bench.load.LoadSettings;
@@ -11,6 +9,8 @@ import dev.store.bench.load.Proof;
 import dev.store.bench.load.Servers;
 import dev.store.bench.load.Workload;
 import dev.store.bench.load.Workloads;
+import dev.store.bench.stats.Machine;
+import dev.store.bench.stats.Measurement;
 import java.io.File;
 import java.time.Duration;
 import java.util.ArrayList;

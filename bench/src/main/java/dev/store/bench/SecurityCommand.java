@@ -5,8 +5,6 @@ import dev.store.api.v1.ChangeUserRequest;
 import dev.store.api.v1.LoginRequest;
 import dev.store.bench.cluster.CliCluster;
 import dev.store.bench.compare.BlockOrder;
-import dev.store.bench.figures.Grid;
-import dev.store.bench.figures.Measurement;
 import dev.store.bench.load.Connections;
 import dev.store.bench.load.Driver;
 import dev.store.bench.load.LoadSettings;
@@ -15,6 +13,8 @@ import dev.store.bench.load.Proof;
 import dev.store.bench.load.Servers;
 import dev.store.bench.load.Workload;
 import dev.store.bench.load.Workloads;
+import dev.store.bench.stats.MarkdownTable;
+import dev.store.bench.stats.Measurement;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -97,7 +97,7 @@ final class SecurityCommand implements Callable<Integer> {
                 }
             }
         }
-        System.out.print(Grid.of(rows()));
+        System.out.print(MarkdownTable.of(rows()));
         return 0;
     }
 

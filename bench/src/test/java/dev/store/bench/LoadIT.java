@@ -3,7 +3,6 @@ package dev.store.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.bench.cluster.LocalCluster;
-import dev.store.bench.figures.Measurement;
 import dev.store.bench.load.Connections;
 import dev.store.bench.load.Driver;
 import dev.store.bench.load.LoadSettings;
@@ -11,6 +10,7 @@ import dev.store.bench.load.Plan;
 import dev.store.bench.load.Servers;
 import dev.store.bench.load.Workload;
 import dev.store.bench.load.Workloads;
+import dev.store.bench.stats.Measurement;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package dev.store.bench.compare;
 
-import dev.store.bench.figures.Grid;
+import dev.store.bench.stats.MarkdownTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,11 +33,11 @@ final class CompareTable {
         StringBuilder text = new StringBuilder();
         List<List<String>> loads = loads();
         if (loads.size() > 1) {
-            text.append(Grid.of(loads));
+            text.append(MarkdownTable.of(loads));
         }
         List<List<String>> events = events();
         if (events.size() > 1) {
-            text.append(text.isEmpty() ? "" : "\n").append(Grid.of(events));
+            text.append(text.isEmpty() ? "" : "\n").append(MarkdownTable.of(events));
         }
         for (Results.Failure failure : results.failures()) {
             text.append("\nblock ")

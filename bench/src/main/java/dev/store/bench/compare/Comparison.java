@@ -1,7 +1,7 @@
 package dev.store.bench.compare;
 
-import dev.store.bench.figures.Json;
-import dev.store.bench.figures.Machine;
+import dev.store.bench.stats.Json;
+import dev.store.bench.stats.Machine;
 import dev.store.bench.work.Job;
 import dev.store.bench.work.Stage;
 import java.io.PrintStream;

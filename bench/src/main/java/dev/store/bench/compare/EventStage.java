@@ -2,12 +2,12 @@ package dev.store.bench.compare;
 
 import dev.store.bench.cluster.Cluster;
 import dev.store.bench.cluster.ClusterException;
-import dev.store.bench.figures.ProcessFigures;
 import dev.store.bench.load.Driver;
 import dev.store.bench.load.LoadSettings;
 import dev.store.bench.load.Plan;
 import dev.store.bench.load.Servers;
 import dev.store.bench.load.Workload;
+import dev.store.bench.stats.ProcessStats;
 import dev.store.bench.work.Job;
 import dev.store.bench.work.Session;
 import dev.store.bench.work.Work;
@@ -159,7 +159,7 @@ final class EventStage {
 
     private static double settled(Cluster cluster) {
         IdleWaiter.pause(SETTLE);
-        return ProcessFigures.of(cluster.pids()).residentBytes() / (double) (1 << 20);
+        return ProcessStats.of(cluster.pids()).residentBytes() / (double) (1 << 20);
     }
 
     private void fill(SystemUnderTest peer, Cluster cluster, int keys) {

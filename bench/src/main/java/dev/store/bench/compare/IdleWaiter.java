@@ -1,6 +1,6 @@
 package dev.store.bench.compare;
 
-import dev.store.bench.figures.SystemCpu;
+import dev.store.bench.stats.SystemCpu;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;

@@ -1,14 +1,14 @@
 package dev.store.bench.compare;
 
 import dev.store.bench.cluster.Cluster;
-import dev.store.bench.figures.Measurement;
-import dev.store.bench.figures.ProcessFigures;
-import dev.store.bench.figures.SystemCpu;
 import dev.store.bench.load.Driver;
 import dev.store.bench.load.LoadSettings;
 import dev.store.bench.load.Plan;
 import dev.store.bench.load.Servers;
 import dev.store.bench.load.Workload;
+import dev.store.bench.stats.Measurement;
+import dev.store.bench.stats.ProcessStats;
+import dev.store.bench.stats.SystemCpu;
 import dev.store.bench.work.Job;
 import dev.store.bench.work.Session;
 import dev.store.bench.work.Stage;
@@ -163,8 +163,8 @@ final class LoadStage {
         }
 
         private static long own(Cluster cluster) {
-            return ProcessFigures.of(cluster.pids()).cpuMicros()
-                    + ProcessFigures.ofSelf().cpuMicros();
+            return ProcessStats.of(cluster.pids()).cpuMicros()
+                    + ProcessStats.ofSelf().cpuMicros();
         }
     }
 }

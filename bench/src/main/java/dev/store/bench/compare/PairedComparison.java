@@ -1,8 +1,8 @@
 package dev.store.bench.compare;
 
 import dev.store.bench.cluster.LocalCluster;
-import dev.store.bench.figures.Grid;
-import dev.store.bench.figures.Measurement;
+import dev.store.bench.stats.MarkdownTable;
+import dev.store.bench.stats.Measurement;
 import dev.store.bench.work.Job;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -54,7 +54,7 @@ public final class PairedComparison {
                 rows.addAll(measure(workload, List.of(base, changed)));
             }
         }
-        return Grid.of(rows);
+        return MarkdownTable.of(rows);
     }
 
     private Trial start(Path home) {

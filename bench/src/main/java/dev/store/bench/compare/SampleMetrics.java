@@ -1,8 +1,8 @@
 package dev.store.bench.compare;
 
 import dev.store.bench.cluster.ClusterException;
-import dev.store.bench.figures.Latency;
-import dev.store.bench.figures.Measurement;
+import dev.store.bench.stats.Latency;
+import dev.store.bench.stats.Measurement;
 import dev.store.bench.work.Work;
 import java.util.EnumMap;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.store.bench.compare;
 
-import dev.store.bench.figures.Measurement;
-import dev.store.bench.figures.ProcessFigures;
+import dev.store.bench.stats.Measurement;
+import dev.store.bench.stats.ProcessStats;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
@@ -19,7 +19,7 @@ public enum Scenario {
 
             // A JVM compiles its periodic jobs during the first half minute.
             IdleWaiter.pause(trial.warmUp().dividedBy(2));
-            ProcessFigures idle = trial.idle();
+            ProcessStats idle = trial.idle();
             trial.record(
                     "idle: CPU of three nodes, % of a core",
                     idle.cpuMicros() / 10.0 / trial.interval().toMillis());

@@ -1,6 +1,6 @@
 package dev.store.bench.compare;
 
-import dev.store.bench.figures.Machine;
+import dev.store.bench.stats.Machine;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

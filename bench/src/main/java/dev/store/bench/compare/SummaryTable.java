@@ -1,6 +1,6 @@
 package dev.store.bench.compare;
 
-import dev.store.bench.figures.Grid;
+import dev.store.bench.stats.MarkdownTable;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -32,7 +32,7 @@ final class SummaryTable {
                 .forEach(peer -> head.add(peer.label() + " / " + peers.get(0).label()));
         List<List<String>> cells = new ArrayList<>(List.of(head));
         rows.forEach((row, values) -> cells.add(cells(row, values)));
-        return Grid.of(cells);
+        return MarkdownTable.of(cells);
     }
 
     private List<String> cells(String row, Map<SystemUnderTest, List<Double>> values) {

@@ -2,15 +2,15 @@ package dev.store.bench.compare;
 
 import dev.store.bench.cluster.Cluster;
 import dev.store.bench.cluster.ClusterException;
-import dev.store.bench.figures.Measurement;
-import dev.store.bench.figures.ProcessFigures;
-import dev.store.bench.figures.ThreadProfile;
 import dev.store.bench.load.Driver;
 import dev.store.bench.load.LoadSettings;
 import dev.store.bench.load.Plan;
 import dev.store.bench.load.SequentialLoad;
 import dev.store.bench.load.Servers;
 import dev.store.bench.load.Workload;
+import dev.store.bench.stats.Measurement;
+import dev.store.bench.stats.ProcessStats;
+import dev.store.bench.stats.ThreadProfile;
 import dev.store.bench.work.Job;
 import dev.store.bench.work.Session;
 import java.io.PrintStream;
@@ -79,17 +79,17 @@ final class Trial implements AutoCloseable {
     }
 
     /** Returns the CPU time that the nodes use during one interval without requests, and their memory at its end. */
-    ProcessFigures idle() {
+    ProcessStats idle() {
         ThreadProfile threads = profile();
-        ProcessFigures before = ProcessFigures.of(servers.pids());
+        ProcessStats before = ProcessStats.of(servers.pids());
         IdleWaiter.pause(interval());
-        ProcessFigures used = ProcessFigures.of(servers.pids()).since(before);
+        ProcessStats used = ProcessStats.of(servers.pids()).since(before);
         report("an idle second", threads, interval().toSeconds());
         return used;
     }
 
     long anonymousBytes() {
-        return ProcessFigures.anonymousBytes(servers.pids());
+        return ProcessStats.anonymousBytes(servers.pids());
     }
 
     void record(String row, double value) {

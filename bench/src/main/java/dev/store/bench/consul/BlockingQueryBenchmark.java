@@ -1,9 +1,9 @@
 package dev.store.bench.consul;
 
 import dev.store.bench.cluster.Cluster;
-import dev.store.bench.figures.ProcessFigures;
 import dev.store.bench.load.HttpClients;
 import dev.store.bench.load.HttpClients.Answer;
+import dev.store.bench.stats.ProcessStats;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,15 +97,15 @@ public final class BlockingQueryBenchmark {
 
     /** Returns the number of cores that all servers together use during one interval. */
     private double cores() {
-        ProcessFigures before = ProcessFigures.of(cluster.pids());
+        ProcessStats before = ProcessStats.of(cluster.pids());
         long begun = System.nanoTime();
         pause(length.toSeconds());
-        return ProcessFigures.of(cluster.pids()).since(before).cpuMicros() * 1e3 / (System.nanoTime() - begun);
+        return ProcessStats.of(cluster.pids()).since(before).cpuMicros() * 1e3 / (System.nanoTime() - begun);
     }
 
     private double residentMiB() {
         return cluster.pids().stream()
-                        .mapToLong(pid -> ProcessFigures.of(List.of(pid)).residentBytes())
+                        .mapToLong(pid -> ProcessStats.of(List.of(pid)).residentBytes())
                         .sum()
                 / (double) (1 << 20);
     }

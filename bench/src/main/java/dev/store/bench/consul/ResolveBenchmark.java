@@ -1,12 +1,12 @@
 package dev.store.bench.consul;
 
 import dev.store.bench.cluster.Cluster;
-import dev.store.bench.figures.Measurement;
 import dev.store.bench.load.Driver;
 import dev.store.bench.load.HttpClients;
 import dev.store.bench.load.Plan;
 import dev.store.bench.load.Servers;
 import dev.store.bench.load.Workload;
+import dev.store.bench.stats.Measurement;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;

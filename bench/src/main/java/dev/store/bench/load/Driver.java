@@ -1,8 +1,8 @@
 package dev.store.bench.load;
 
-import dev.store.bench.figures.Latency;
-import dev.store.bench.figures.Measurement;
-import dev.store.bench.figures.ProcessFigures;
+import dev.store.bench.stats.Latency;
+import dev.store.bench.stats.Measurement;
+import dev.store.bench.stats.ProcessStats;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,9 +70,9 @@ public final class Driver {
 
     private Measurement measure(String name, String phase, Duration length) {
         timings.cut();
-        ProcessFigures serverBefore = ProcessFigures.of(servers.pids());
+        ProcessStats serverBefore = ProcessStats.of(servers.pids());
         long diskBefore = servers.diskBytes();
-        ProcessFigures clientBefore = ProcessFigures.ofSelf();
+        ProcessStats clientBefore = ProcessStats.ofSelf();
         long start = System.nanoTime();
         pause(length);
         Timings.Stretch stretch = timings.cut();
@@ -92,8 +92,8 @@ public final class Driver {
                 Latency.of(stretch.operations()),
                 stretch.events().getTotalCount(),
                 Latency.of(stretch.events()),
-                ProcessFigures.of(servers.pids()).since(serverBefore),
-                ProcessFigures.ofSelf().since(clientBefore),
+                ProcessStats.of(servers.pids()).since(serverBefore),
+                ProcessStats.ofSelf().since(clientBefore),
                 servers.diskBytes() - diskBefore,
                 stretch.errors());
         progress.printf(

@@ -1,8 +1,8 @@
 package dev.store.bench.load;
 
-import dev.store.bench.figures.Latency;
-import dev.store.bench.figures.Measurement;
-import dev.store.bench.figures.ProcessFigures;
+import dev.store.bench.stats.Latency;
+import dev.store.bench.stats.Measurement;
+import dev.store.bench.stats.ProcessStats;
 import java.time.Duration;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -21,8 +21,8 @@ public final class SequentialLoad {
         workload.prepare();
         Operation operation = workload.operation();
         Histogram nanos = new Histogram(3);
-        ProcessFigures serverBefore = ProcessFigures.of(servers.pids());
-        ProcessFigures clientBefore = ProcessFigures.ofSelf();
+        ProcessStats serverBefore = ProcessStats.of(servers.pids());
+        ProcessStats clientBefore = ProcessStats.ofSelf();
         long diskBefore = servers.diskBytes();
         long start = System.nanoTime();
         for (int i = 0; i < count; i++) {
@@ -36,8 +36,8 @@ public final class SequentialLoad {
                 Latency.of(nanos),
                 0,
                 Latency.of(new Histogram(3)),
-                ProcessFigures.of(servers.pids()).since(serverBefore),
-                ProcessFigures.ofSelf().since(clientBefore),
+                ProcessStats.of(servers.pids()).since(serverBefore),
+                ProcessStats.ofSelf().since(clientBefore),
                 servers.diskBytes() - diskBefore,
                 new TreeMap<>());
     }

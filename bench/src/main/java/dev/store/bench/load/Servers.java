@@ -1,6 +1,6 @@
 package dev.store.bench.load;
 
-import dev.store.bench.figures.DiskFigures;
+import dev.store.bench.stats.DiskStats;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +21,6 @@ public record Servers(List<Long> pids, @Nullable Path data) {
 
     /** Returns the bytes written to the nodes' disk so far. */
     long diskBytes() {
-        return data == null ? 0 : DiskFigures.writtenBytes(data);
+        return data == null ? 0 : DiskStats.writtenBytes(data);
     }
 }

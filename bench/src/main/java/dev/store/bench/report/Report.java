@@ -1,9 +1,6 @@
 package dev.store.bench.report;
 
 import dev.store.bench.cluster.LocalCluster;
-import dev.store.bench.figures.Measurement;
-import dev.store.bench.figures.ProcessFigures;
-import dev.store.bench.figures.Table;
 import dev.store.bench.load.Connections;
 import dev.store.bench.load.Driver;
 import dev.store.bench.load.LoadSettings;
@@ -11,6 +8,9 @@ import dev.store.bench.load.Plan;
 import dev.store.bench.load.Servers;
 import dev.store.bench.load.Workload;
 import dev.store.bench.load.Workloads;
+import dev.store.bench.stats.Measurement;
+import dev.store.bench.stats.MeasurementTable;
+import dev.store.bench.stats.ProcessStats;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -93,9 +93,9 @@ public final class Report {
 
     private void rest(LocalCluster cluster, String state) {
         pause(SETTLE);
-        ProcessFigures before = ProcessFigures.of(cluster.pids());
+        ProcessStats before = ProcessStats.of(cluster.pids());
         pause(REST);
-        memory.add(new MemoryFigure(state, ProcessFigures.of(cluster.pids()).since(before), REST.toSeconds()));
+        memory.add(new MemoryFigure(state, ProcessStats.of(cluster.pids()).since(before), REST.toSeconds()));
     }
 
     /**
@@ -165,7 +165,7 @@ public final class Report {
                 .append(value)
                 .append('\n'));
         if (!measurements.isEmpty()) {
-            text.append('\n').append(Table.of(measurements));
+            text.append('\n').append(MeasurementTable.of(measurements));
         }
         if (!memory.isEmpty()) {
             text.append("\n| idle | RSS MiB, largest node | peak MiB | idle CPU, all nodes |\n|---|---|---|---|\n");

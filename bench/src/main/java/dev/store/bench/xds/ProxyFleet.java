@@ -1,9 +1,9 @@
 package dev.store.bench.xds;
 
-import dev.store.bench.figures.Latency;
-import dev.store.bench.figures.LiveHeap;
-import dev.store.bench.figures.ProcessFigures;
 import dev.store.bench.load.Connections;
+import dev.store.bench.stats.Latency;
+import dev.store.bench.stats.LiveHeap;
+import dev.store.bench.stats.ProcessStats;
 import dev.store.bench.xds.EndpointRequest.Answer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,7 +71,7 @@ public final class ProxyFleet implements AutoCloseable {
                 proxies.size(),
                 seconds,
                 more / 1024.0 / proxies.size(),
-                ProcessFigures.of(List.of(process)).residentBytes() >> 20);
+                ProcessStats.of(List.of(process)).residentBytes() >> 20);
     }
 
     private void connectAll() throws InterruptedException {
@@ -102,7 +102,7 @@ public final class ProxyFleet implements AutoCloseable {
         Histogram times = new ConcurrentHistogram(3);
         strangers.set(0);
         strangersBytes.set(0);
-        ProcessFigures before = ProcessFigures.of(List.of(process));
+        ProcessStats before = ProcessStats.of(List.of(process));
         for (int i = 0; i < changes; i++) {
             int endpoint = i % registrar.services();
             String service = Registrar.service(endpoint);
@@ -125,7 +125,7 @@ public final class ProxyFleet implements AutoCloseable {
                 latency.p50() / 1e3,
                 latency.p99() / 1e3,
                 latency.max() / 1e3,
-                ProcessFigures.of(List.of(process)).since(before).cpuMicros() / 1e3 / changes,
+                ProcessStats.of(List.of(process)).since(before).cpuMicros() / 1e3 / changes,
                 strangers.get(),
                 strangersBytes.get());
     }
@@ -138,11 +138,11 @@ public final class ProxyFleet implements AutoCloseable {
 
     /** Changes an endpoint that has no subscribers, and returns the member's CPU time per change in milliseconds. */
     public double changeOthers(int changes) {
-        ProcessFigures before = ProcessFigures.of(List.of(process));
+        ProcessStats before = ProcessStats.of(List.of(process));
         for (int i = 0; i < changes; i++) {
             var unused = registrar.register("unfollowed", 0, nextPort()).join();
         }
-        return ProcessFigures.of(List.of(process)).since(before).cpuMicros() / 1e3 / changes;
+        return ProcessStats.of(List.of(process)).since(before).cpuMicros() / 1e3 / changes;
     }
 
     /** Reconnects all proxies at once during sequential puts, and returns a report of the puts' latency. */

@@ -2,7 +2,7 @@ package dev.store.bench.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.bench.figures.Json;
+import dev.store.bench.stats.Json;
 import dev.store.bench.work.Job;
 import dev.store.bench.work.Work;
 import java.nio.file.Path;

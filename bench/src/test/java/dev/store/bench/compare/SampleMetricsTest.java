@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.store.bench.cluster.ClusterException;
-import dev.store.bench.figures.Latency;
-import dev.store.bench.figures.Measurement;
-import dev.store.bench.figures.ProcessFigures;
+import dev.store.bench.stats.Latency;
+import dev.store.bench.stats.Measurement;
+import dev.store.bench.stats.ProcessStats;
 import dev.store.bench.work.Work;
 import java.util.Map;
 import java.util.TreeMap;
@@ -62,8 +62,8 @@ class SampleMetricsTest {
                 new Latency(0, 0, 0, 0, 0, 0),
                 0,
                 new Latency(0, 0, 0, 0, 0, 0),
-                ProcessFigures.NONE,
-                ProcessFigures.NONE,
+                ProcessStats.NONE,
+                ProcessStats.NONE,
                 0,
                 new TreeMap<>());
 
@@ -82,8 +82,8 @@ class SampleMetricsTest {
                 OPERATIONS,
                 EVENTS.count(),
                 EVENTS,
-                new ProcessFigures(1_000_000, 3 << 20, 4 << 20),
-                ProcessFigures.NONE,
+                new ProcessStats(1_000_000, 3 << 20, 4 << 20),
+                ProcessStats.NONE,
                 0,
                 errors);
     }

@@ -1,4 +1,4 @@
-package dev.store.bench.figures;
+package dev.store.bench.stats;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,10 +11,10 @@ import java.util.List;
  * <p>The kernel's per-process counter would be more specific. But page caches hold large folios, and that counter
  * charges a whole folio (such as 2 MiB) for a write of a few bytes.
  */
-public final class DiskFigures {
+public final class DiskStats {
     private static final long SECTOR_BYTES = 512;
 
-    private DiskFigures() {}
+    private DiskStats() {}
 
     /** Returns the count for the device that holds a path, or 0 if it is not available. */
     public static long writtenBytes(Path path) {

@@ -1,4 +1,4 @@
-package dev.store.bench.figures;
+package dev.store.bench.stats;
 
 /** Measures the live heap of a Java process: the objects that survive a garbage collection. */
 public final class LiveHeap {

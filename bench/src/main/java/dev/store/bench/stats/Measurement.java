@@ -1,4 +1,4 @@
-package dev.store.bench.figures;
+package dev.store.bench.stats;
 
 import java.util.Map;
 import java.util.SortedMap;
@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * @param latency the latency of the operations that succeeded
  * @param events the number of watch events received; 0 for other workloads
  * @param eventLatency the time from the start of a put to the arrival of its event
- * @param server the resource usage of the nodes, or {@link ProcessFigures#NONE} if it is unknown
+ * @param server the resource usage of the nodes, or {@link ProcessStats#NONE} if it is unknown
  * @param client the resource usage of this process
  * @param diskBytes the bytes that all processes wrote to the nodes' disk; 0 for remote nodes
  * @param errors the number of failed operations by error code
@@ -25,8 +25,8 @@ public record Measurement(
         Latency latency,
         long events,
         Latency eventLatency,
-        ProcessFigures server,
-        ProcessFigures client,
+        ProcessStats server,
+        ProcessStats client,
         long diskBytes,
         SortedMap<String, Long> errors) {
 

@@ -1,4 +1,4 @@
-package dev.store.bench.figures;
+package dev.store.bench.stats;
 
 import com.google.gson.FormattingStyle;
 import com.google.gson.Gson;

@@ -1,4 +1,4 @@
-package dev.store.bench.figures;
+package dev.store.bench.stats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the per-operation costs and the output formats of a {@link Measurement}. */
 class MeasurementTest {
     @Test
-    void figuresAreSharedAmongTheOperations() {
+    void costsAreDividedByTheOperations() {
         Measurement put = measurement(0, 4_000);
 
         assertThat(put.perSecond()).isEqualTo(50.0);
@@ -19,7 +19,7 @@ class MeasurementTest {
     }
 
     @Test
-    void costOfAWatchIsSharedAmongItsEvents() {
+    void costOfAWatchIsDividedByItsEvents() {
         Measurement watch = measurement(1_000, 4_000);
 
         assertThat(watch.eventsPerSecond()).isEqualTo(500.0);
@@ -27,7 +27,7 @@ class MeasurementTest {
     }
 
     @Test
-    void nothingDoneIsNoDivisionByZero() {
+    void emptyIntervalDoesNotDivideByZero() {
         Measurement nothing = new Measurement(
                 "put",
                 "warm",
@@ -35,17 +35,17 @@ class MeasurementTest {
                 Latency.of(new Histogram(3)),
                 0,
                 Latency.of(new Histogram(3)),
-                ProcessFigures.NONE,
-                ProcessFigures.NONE,
+                ProcessStats.NONE,
+                ProcessStats.NONE,
                 0,
                 new TreeMap<>());
 
         assertThat(nothing.serverMicrosPerOp()).isZero();
-        assertThat(Table.of(List.of(nothing))).contains("| put");
+        assertThat(MeasurementTable.of(List.of(nothing))).contains("| put");
     }
 
     @Test
-    void jsonHoldsTheFiguresByName() {
+    void jsonContainsTheResultsByName() {
         String json = Json.of(measurement(0, 4_000).asMap());
 
         assertThat(json)
@@ -66,8 +66,8 @@ class MeasurementTest {
                 Latency.of(histogram),
                 events,
                 Latency.of(histogram),
-                new ProcessFigures(serverMicros, 1 << 20, 1 << 20),
-                new ProcessFigures(10, 0, 0),
+                new ProcessStats(serverMicros, 1 << 20, 1 << 20),
+                new ProcessStats(10, 0, 0),
                 700,
                 errors);
     }

@@ -1,11 +1,11 @@
-package dev.store.bench.figures;
+package dev.store.bench.stats;
 
 import java.util.ArrayList;
 import java.util.List;
 
 /** Formats rows as a Markdown table with aligned columns. */
-public final class Grid {
-    private Grid() {}
+public final class MarkdownTable {
+    private MarkdownTable() {}
 
     /** Returns a table whose first row is the header. */
     public static String of(List<List<String>> rows) {

@@ -1,4 +1,4 @@
-package dev.store.bench.figures;
+package dev.store.bench.stats;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package dev.store.bench.figures;
+package dev.store.bench.stats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -21,7 +21,7 @@ class LiveHeapTest {
     }
 
     @Test
-    void aProcessThatTellsNothingIsNamedWithItsAnswer() {
+    void errorIncludesTheOutputOfJcmd() {
         assertThatThrownBy(() -> LiveHeap.total("4242:\nNo such process")).hasMessageContaining("No such process");
     }
 }

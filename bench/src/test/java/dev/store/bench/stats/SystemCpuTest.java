@@ -1,4 +1,4 @@
-package dev.store.bench.figures;
+package dev.store.bench.stats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,14 +8,14 @@ import org.junit.jupiter.api.Test;
 /** Tests the parsing of /proc/stat. */
 class SystemCpuTest {
     @Test
-    void idleWaitingAndGuestsTimeIsNotBusy() {
+    void idleIowaitAndGuestFieldsAreNotCounted() {
         List<String> lines = List.of("cpu  100 20 30 5000 600 1 2 3 40 50", "cpu0 100 20 30 5000 600 1 2 3 40 50");
 
         assertThat(SystemCpu.busyMicros(lines)).isEqualTo(156 * 10_000);
     }
 
     @Test
-    void machineThatDoesNotTellHasNone() {
+    void missingCpuLineReportsZero() {
         assertThat(SystemCpu.busyMicros(List.of("intr 7"))).isZero();
     }
 }

@@ -1,4 +1,4 @@
-package dev.store.bench.figures;
+package dev.store.bench.stats;
 
 import java.util.List;
 import java.util.Locale;
@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Formats measurements as a Markdown table. */
-public final class Table {
+public final class MeasurementTable {
     private static final List<String> HEADER = List.of(
             "workload",
             "phase",
@@ -22,7 +22,7 @@ public final class Table {
             "RSS MiB",
             "errors");
 
-    private Table() {}
+    private MeasurementTable() {}
 
     /** Returns a table with one row per measurement, and a second row for its events, if any. */
     public static String of(List<Measurement> measurements) {
@@ -38,7 +38,7 @@ public final class Table {
                         measurement.eventLatency()));
             }
         }
-        return Grid.of(rows);
+        return MarkdownTable.of(rows);
     }
 
     private static List<String> row(Measurement measurement, String name, double perSecond, Latency latency) {

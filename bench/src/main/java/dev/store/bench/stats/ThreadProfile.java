@@ -1,4 +1,4 @@
-package dev.store.bench.figures;
+package dev.store.bench.stats;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,7 +20,7 @@ public final class ThreadProfile {
     public static final ThreadProfile EMPTY = new ThreadProfile(Map.of());
 
     /** Groups with a smaller share of the CPU time get no row, but count towards the total. */
-    private static final double LEAST_SHARE = 0.005;
+    private static final double MIN_CPU_SHARE = 0.005;
 
     private final Map<Long, Usage> byThread;
 
@@ -86,7 +86,7 @@ public final class ThreadProfile {
         rows.add(List.of("threads", "CPU, µs", "allocated, KiB", "context switches"));
         Stream.concat(
                         groups.values().stream()
-                                .filter(usage -> usage.cpuNanos >= LEAST_SHARE * total.cpuNanos)
+                                .filter(usage -> usage.cpuNanos >= MIN_CPU_SHARE * total.cpuNanos)
                                 .sorted(Comparator.comparingLong(Usage::cpuNanos)
                                         .reversed()),
                         Stream.of(total))
@@ -95,7 +95,7 @@ public final class ThreadProfile {
                         format(usage.cpuNanos / 1e3 / operations),
                         format(usage.allocatedBytes / 1024.0 / operations),
                         format((double) usage.switches / operations))));
-        return Grid.of(rows);
+        return MarkdownTable.of(rows);
     }
 
     private static String format(double number) {

@@ -1,4 +1,4 @@
-package dev.store.bench.figures;
+package dev.store.bench.stats;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,13 +13,13 @@ import java.util.List;
  * @param residentBytes the resident set size (RSS) of the largest process
  * @param peakResidentBytes the highest peak RSS of any of the processes
  */
-public record ProcessFigures(long cpuMicros, long residentBytes, long peakResidentBytes) {
+public record ProcessStats(long cpuMicros, long residentBytes, long peakResidentBytes) {
     /** The value for processes that cannot be observed. */
-    public static final ProcessFigures NONE = new ProcessFigures(0, 0, 0);
+    public static final ProcessStats NONE = new ProcessStats(0, 0, 0);
 
     /** Returns the current usage of these processes, or {@link #NONE} if the list is empty. */
-    public static ProcessFigures of(List<Long> pids) {
-        ProcessFigures sum = NONE;
+    public static ProcessStats of(List<Long> pids) {
+        ProcessStats sum = NONE;
         for (long pid : pids) {
             sum = sum.plus(read(Path.of("/proc", Long.toString(pid))));
         }
@@ -27,7 +27,7 @@ public record ProcessFigures(long cpuMicros, long residentBytes, long peakReside
     }
 
     /** Returns the current usage of this process. */
-    public static ProcessFigures ofSelf() {
+    public static ProcessStats ofSelf() {
         return of(List.of(ProcessHandle.current().pid()));
     }
 
@@ -46,21 +46,21 @@ public record ProcessFigures(long cpuMicros, long residentBytes, long peakReside
     }
 
     /** Returns the CPU time used since an earlier reading, with the current memory usage. */
-    public ProcessFigures since(ProcessFigures earlier) {
-        return new ProcessFigures(cpuMicros - earlier.cpuMicros, residentBytes, peakResidentBytes);
+    public ProcessStats since(ProcessStats earlier) {
+        return new ProcessStats(cpuMicros - earlier.cpuMicros, residentBytes, peakResidentBytes);
     }
 
-    private ProcessFigures plus(ProcessFigures other) {
-        return new ProcessFigures(
+    private ProcessStats plus(ProcessStats other) {
+        return new ProcessStats(
                 cpuMicros + other.cpuMicros,
                 Math.max(residentBytes, other.residentBytes),
                 Math.max(peakResidentBytes, other.peakResidentBytes));
     }
 
-    private static ProcessFigures read(Path process) {
+    private static ProcessStats read(Path process) {
         try {
             List<String> status = Files.readAllLines(process.resolve("status"));
-            return new ProcessFigures(
+            return new ProcessStats(
                     ProcFile.cpuMicros(Files.readString(process.resolve("stat"))),
                     ProcFile.number(status, "VmRSS") * 1024,
                     ProcFile.number(status, "VmHWM") * 1024);

@@ -1,8 +1,8 @@
-package dev.store.bench.figures;
+package dev.store.bench.stats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.bench.figures.ThreadProfile.Usage;
+import dev.store.bench.stats.ThreadProfile.Usage;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
