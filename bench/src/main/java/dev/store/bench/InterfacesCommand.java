@@ -1,8 +1,8 @@
 package dev.store.bench;
 
 import dev.store.bench.cluster.CliCluster;
-import dev.store.bench.interfaces.Delay;
-import dev.store.bench.interfaces.Interfaces;
+import dev.store.bench.propagation.PropagationBenchmark;
+import dev.store.bench.propagation.PropagationDelay;
 import dev.store.bench.stats.MarkdownTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ final class InterfacesCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (CliCluster cluster = CliCluster.start(Checkout.find(), false);
-                Interfaces interfaces = new Interfaces(
+                PropagationBenchmark interfaces = new PropagationBenchmark(
                         cluster.endpoints().get(0), cluster.endpoints().get(1))) {
             // The first pass is the warm-up.
             interfaces.measure(times);
@@ -37,7 +37,7 @@ final class InterfacesCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static List<List<String>> rows(Map<String, Map<String, Delay>> delays) {
+    private static List<List<String>> rows(Map<String, Map<String, PropagationDelay>> delays) {
         List<List<String>> rows = new ArrayList<>();
         delays.forEach((writer, seen) -> {
             if (rows.isEmpty()) {

@@ -1,4 +1,4 @@
-package dev.store.bench.interfaces;
+package dev.store.bench.propagation;
 
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.ReadConsistency;
@@ -12,11 +12,11 @@ import java.util.concurrent.CompletableFuture;
 
 /** Checks through one protocol whether a service has an instance. */
 @FunctionalInterface
-interface Finder {
+interface InstanceLookup {
     boolean finds(String service);
 
     /** Uses a serializable read over gRPC. */
-    static Finder ofStore(Connections node) {
+    static InstanceLookup ofStore(Connections node) {
         ReadOptions own = ReadOptions.newBuilder()
                 .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
                 .build();
@@ -33,13 +33,13 @@ interface Finder {
     }
 
     /** Uses an HTTP GET of the path {@code before + service + after}. */
-    static Finder ofHttp(HttpClients node, String before, String after) {
+    static InstanceLookup ofHttp(HttpClients node, String before, String after) {
         return service ->
                 node.ask(0, "GET", before + service + after, "").join().body().contains("10.0.0.1");
     }
 
     /** Uses a DNS query. */
-    static Finder ofDns(DnsWorkload service) {
+    static InstanceLookup ofDns(DnsWorkload service) {
         Operation asked = service.operation();
         return name -> {
             CompletableFuture<Boolean> found = new CompletableFuture<>();

@@ -1,4 +1,4 @@
-package dev.store.bench.interfaces;
+package dev.store.bench.propagation;
 
 import dev.store.api.v1.DeregisterRequest;
 import dev.store.api.v1.DiscoveryGrpc;
@@ -10,14 +10,14 @@ import dev.store.bench.load.Connections;
 import dev.store.bench.load.HttpClients;
 
 /** Registers and deregisters the only instance of a service through one protocol. */
-interface Registrar {
+interface InstanceRegistrar {
     void register(String service);
 
     void remove(String service);
 
     /** Uses Store's gRPC API. */
-    static Registrar ofStore(Connections node) {
-        return new Registrar() {
+    static InstanceRegistrar ofStore(Connections node) {
+        return new InstanceRegistrar() {
             @Override
             public void register(String service) {
                 Instance instance = Instance.newBuilder()
@@ -53,8 +53,8 @@ interface Registrar {
     }
 
     /** Uses Consul's agent API. */
-    static Registrar ofConsul(HttpClients node) {
-        return new Registrar() {
+    static InstanceRegistrar ofConsul(HttpClients node) {
+        return new InstanceRegistrar() {
             @Override
             public void register(String service) {
                 String form = "{\"Name\":\"" + service + "\",\"Address\":\"10.0.0.1\",\"Port\":80}";
@@ -70,8 +70,8 @@ interface Registrar {
     }
 
     /** Uses Eureka's REST API. */
-    static Registrar ofEureka(HttpClients node) {
-        return new Registrar() {
+    static InstanceRegistrar ofEureka(HttpClients node) {
+        return new InstanceRegistrar() {
             @Override
             public void register(String service) {
                 String form =
@@ -89,9 +89,9 @@ interface Registrar {
         };
     }
 
-    private static void check(HttpClients.Answer answer) {
-        if (answer.status() / 100 != 2) {
-            throw new IllegalStateException("refused: " + answer);
+    private static void check(HttpClients.Answer response) {
+        if (response.status() / 100 != 2) {
+            throw new IllegalStateException("refused: " + response);
         }
     }
 }

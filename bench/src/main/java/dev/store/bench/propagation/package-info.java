@@ -1,5 +1,5 @@
 /** Measures how long a registration through one protocol takes to become visible through another. */
 @NullMarked
-package dev.store.bench.interfaces;
+package dev.store.bench.propagation;
 
 import org.jspecify.annotations.NullMarked;

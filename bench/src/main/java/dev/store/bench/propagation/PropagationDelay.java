@@ -1,4 +1,4 @@
-package dev.store.bench.interfaces;
+package dev.store.bench.propagation;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -9,8 +9,8 @@ import java.util.List;
  *
  * @param millis the delay of each change, in ascending order
  */
-public record Delay(List<Double> millis) {
-    public Delay {
+public record PropagationDelay(List<Double> millis) {
+    public PropagationDelay {
         millis = List.copyOf(millis);
     }
 
@@ -25,20 +25,20 @@ public record Delay(List<Double> millis) {
     /**
      * Registers and deregisters a service's only instance {@code times} times, and polls until each change is visible.
      */
-    static Delay of(String service, Registrar registrar, Finder finder, int times) {
+    static PropagationDelay of(String service, InstanceRegistrar registrar, InstanceLookup finder, int times) {
         List<Double> millis = new ArrayList<>();
         for (int i = 0; i < times; i++) {
             millis.add(until(true, service, () -> registrar.register(service), finder));
             millis.add(until(false, service, () -> registrar.remove(service), finder));
         }
         Collections.sort(millis);
-        return new Delay(millis);
+        return new PropagationDelay(millis);
     }
 
-    private static double until(boolean there, String service, Runnable change, Finder finder) {
+    private static double until(boolean registered, String service, Runnable change, InstanceLookup finder) {
         long begun = System.nanoTime();
         change.run();
-        while (finder.finds(service) != there) {
+        while (finder.finds(service) != registered) {
             Thread.onSpinWait();
         }
         return (System.nanoTime() - begun) / 1e6;
